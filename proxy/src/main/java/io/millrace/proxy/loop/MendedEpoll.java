@@ -11,7 +11,7 @@ import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
-import io.netty.util.concurrent.ThreadAwareExecutor;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.ArrayDeque;
 
 /**
@@ -37,22 +37,22 @@ final class MendedEpoll implements IoHandler, PollRounds {
 
     private static final EpollIoOps ERRORS_ONCE = EpollIoOps.EPOLLERR.with(EpollIoOps.EPOLLET);
 
-    private final ThreadAwareExecutor executor;
+    private final SingleThreadEventExecutor executor;
     private final IoHandler epoll;
     private final ArrayDeque<RawHandle> waitingForRound = new ArrayDeque<>();
     private final ArrayDeque<Runnable> afterEvents = new ArrayDeque<>();
-    private final Awake awake = new Awake();
+    private final LeaveToSleep leave = new LeaveToSleep();
     private long round;
     private boolean handlesEvents;
 
-    private MendedEpoll(ThreadAwareExecutor executor, IoHandler epoll) {
+    private MendedEpoll(SingleThreadEventExecutor executor, IoHandler epoll) {
         this.executor = executor;
         this.epoll = epoll;
     }
 
     static IoHandlerFactory newFactory() {
         IoHandlerFactory factory = EpollIoHandler.newFactory();
-        return executor -> new MendedEpoll(executor, factory.newHandler(executor));
+        return executor -> new MendedEpoll((SingleThreadEventExecutor) executor, factory.newHandler(executor));
     }
 
     @Override
@@ -84,11 +84,8 @@ final class MendedEpoll implements IoHandler, PollRounds {
 
     private int handleEvents(IoHandlerContext context) {
         int waiting = waitingForRound.size();
-        if (waiting == 0) {
-            return epoll.run(context);
-        }
-        awake.context = context;
-        int handled = epoll.run(awake);
+        leave.context = context;
+        int handled = epoll.run(leave);
         for (int i = 0; i < waiting; i++) {
             waitingForRound.removeFirst().onRound();
         }
@@ -140,13 +137,17 @@ final class MendedEpoll implements IoHandler, PollRounds {
         epoll.destroy();
     }
 
-    /** What the loop says to the handler, but for leave to sleep. */
-    private static final class Awake implements IoHandlerContext {
+    /**
+     * What the loop says to the handler, but for leave to sleep.
+     *
+     * <p>Why: the loop would read the clock, twice a round, to see whether a timer is due. The sleep ends by itself when one is.
+     */
+    private final class LeaveToSleep implements IoHandlerContext {
         private IoHandlerContext context;
 
         @Override
         public boolean canBlock() {
-            return false;
+            return waitingForRound.isEmpty() && executor.pendingTasks() == 0;
         }
 
         @Override

@@ -123,6 +123,14 @@ public enum Transport {
         System.setProperty("io.netty.iouring.acceptMultiShotEnabled", "false");
     }
 
+    /*
+     * A wait for events that has a timeout of its own sets a timer of the kernel and takes it back, each time. With this, Netty has one timer
+     * (timerfd) that it sets when the next deadline changes: twenty times a second. Netty reads it once, before its first loop of epoll.
+     */
+    static {
+        System.setProperty("io.netty.channel.epoll.epollWaitThreshold", "0");
+    }
+
     abstract IoHandlerFactory ioHandlerFactory();
 
     /** Errors: throws Netty's {@code ChannelException} when no descriptor is left. */

@@ -43,7 +43,7 @@ final class MendedEpollTest {
     @BeforeEach
     void start() throws IOException {
         assumeTrue(Epoll.isAvailable(), "epoll");
-        group = new MultiThreadIoEventLoopGroup(1, MendedEpoll.newFactory());
+        group = new MultiThreadIoEventLoopGroup(1, Transport.EPOLL.ioHandlerFactory());
         loop = group.next();
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
@@ -93,6 +93,22 @@ final class MendedEpollTest {
         loop.submit(handle::close).sync();
         loop.submit(() -> {}).sync();
         assertThat(handle.calledIn).containsExactly(asked + 1, asked + 2, asked + 3);
+    }
+
+    @Test
+    void noTimerIsSleptThroughThatIsDueBeforeOrJustAsTheLoopGoesToSleep() throws Exception {
+        CountDownLatch left = new CountDownLatch(2_000);
+        loop.execute(() -> countDownByTimers(left));
+        assertThat(left.await(20, TimeUnit.SECONDS))
+                .as("%d left", left.getCount())
+                .isTrue();
+    }
+
+    private void countDownByTimers(CountDownLatch left) {
+        left.countDown();
+        if (left.getCount() > 0) {
+            loop.schedule(() -> countDownByTimers(left), left.getCount() % 100 * 200, TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Asks to be called in the next round, over and over. */
