@@ -106,7 +106,6 @@ interface Population extends Closeable {
         private final Map<Integer, DatagramSocket> sockets = new HashMap<>();
         private final DatagramPacket answer = new DatagramPacket(new byte[64], 64);
 
-        /* A flow is one to remember when it goes on after an answer. */
         @Override
         public String ask(int client, InetAddress node) throws IOException {
             DatagramSocket socket = sockets.get(client);
@@ -114,7 +113,6 @@ interface Population extends Closeable {
                 socket = new DatagramSocket();
                 socket.setSoTimeout(PATIENCE_MILLIS);
                 sockets.put(client, socket);
-                ask(client, node);
             }
             socket.send(new DatagramPacket(new byte[1], 1, node, PORT));
             socket.receive(answer);

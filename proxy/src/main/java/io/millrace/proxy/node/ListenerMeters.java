@@ -136,6 +136,11 @@ final class ListenerMeters {
         UdpCounters udp = listener.udpCounters();
         meters.gauge("millrace.udp.flows.open", "Flows of datagrams now", tags, listener, Listener::flows);
         meters.counter("millrace.udp.flows.opened", "Flows of datagrams that were begun", tags, udp.opened());
+        meters.counter(
+                "millrace.udp.flows.untold",
+                "Flows that got no session with their first datagram, since too many began within a second",
+                tags,
+                udp.untold());
         udp.ended()
                 .forEach((reason, count) -> meters.counter(
                         "millrace.udp.flows.ended",

@@ -132,16 +132,46 @@ public final class ClientSession extends Deadline {
 
     /** The client is at {@code endpoint}, whatever was known of it. */
     public void settle(Endpoint endpoint, long nowNanos) {
-        long name = name(endpoint);
-        if (seat.endpoint(kind, key, nowNanos) != name) {
-            seat.rebind(kind, key, name, nowNanos);
+        assign(endpoint, nowNanos);
+        keepInUse();
+    }
+
+    /**
+     * As {@link #settle}, for a client that may be forged: a new session is not kept in use, so it is among the first to leave a full table.
+     *
+     * @return false, and nothing is done, when the table has had too many of these within a second
+     */
+    public boolean trySettleTentatively(Endpoint endpoint, long nowNanos) {
+        boolean admitted = bound == name(endpoint) || table.tryAdmitTentative(nowNanos);
+        if (admitted) {
+            assign(endpoint, nowNanos);
+        }
+        return admitted;
+    }
+
+    private void assign(Endpoint endpoint, long nowNanos) {
+        bound = name(endpoint);
+        if (seat.endpoint(kind, key, nowNanos) != bound) {
+            seat.rebind(kind, key, bound, nowNanos);
             given();
         }
-        bound(name);
     }
 
     private void bound(long endpoint) {
         bound = endpoint;
+        keepInUse();
+    }
+
+    /** Uses the session now, and now and then until {@link #end}; it stays as it is should somebody else have moved it. */
+    public void prolong() {
+        long nowNanos = worker.nowNanos();
+        if (seat.endpoint(kind, key, nowNanos) == NONE && mayBeginAgain()) {
+            seat.bind(kind, key, bound, nowNanos);
+        }
+        keepInUse();
+    }
+
+    private void keepInUse() {
         worker.setDeadline(this, table.useNanos());
     }
 
@@ -157,11 +187,7 @@ public final class ClientSession extends Deadline {
 
     @Override
     protected void onDeadline() {
-        long nowNanos = worker.nowNanos();
-        if (seat.endpoint(kind, key, nowNanos) == NONE && mayBeginAgain()) {
-            seat.bind(kind, key, bound, nowNanos);
-        }
-        worker.setDeadline(this, table.useNanos());
+        prolong();
     }
 
     /* A full table may have lost the session, but it may also have lived its time, or its endpoint may have left the pool. */

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.AffinityConfig;
 import io.millrace.proxy.config.AffinityConfig.OnDown;
 import io.millrace.proxy.config.TableConfig;
 import io.millrace.proxy.config.TableConfig.On;
+import io.millrace.proxy.loop.RateLimit;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.session.SessionSeat;
 import io.millrace.proxy.session.Sessions;
@@ -17,12 +18,18 @@ import java.util.Locale;
  * The table of sessions by which clients of a pool stay with the endpoint that they were given: what they are recognised by, and which
  * endpoint a session means.
  *
- * <p>Threading: immutable; a seat is its worker's. Time: a look-up of an endpoint takes constant time and allocates nothing.
+ * <p>Threading: any; a seat is its worker's. Time: a look-up of an endpoint takes constant time and allocates nothing.
  */
 public final class TableAffinity implements Affinity {
 
     /** How often a session is used while something goes on under it, in its idle time: soon enough to count as one whose client returned. */
     private static final int USES_IN_IDLE_TIME = 16;
+
+    /** Tentative sessions of one node take a quarter of a table within its idle time: a flood to three nodes leaves room. */
+    private static final int TENTATIVE_SHARE_DIVISOR = 4;
+
+    /** Some 2 % of a core, and 200 kB/s to each peer. */
+    private static final int MOST_TENTATIVE_PER_SECOND = 10_000;
 
     /*
      * Names of endpoints are hashes, so they are looked up by open addressing as they are. `slots` holds places, counted from 1, and is
@@ -37,6 +44,8 @@ public final class TableAffinity implements Affinity {
     private final boolean endsWhatLasts;
     private final boolean failsWhenDown;
     private final SessionSeat[] seats;
+    private final int tentativePerSecond;
+    private final RateLimit tentative = new RateLimit();
 
     private TableAffinity(AffinityConfig config, SessionSeat[] seats, String pool, List<Endpoint> endpoints) {
         TableConfig table = config.table();
@@ -46,6 +55,7 @@ public final class TableAffinity implements Affinity {
         this.endsWhatLasts = table.lifetime() != null;
         this.failsWhenDown = config.onDown() == OnDown.FAIL;
         this.seats = seats;
+        this.tentativePerSecond = tentativePerSecond(table);
         this.names = endpoints.stream()
                 .mapToLong(each -> Mix.endpoint(pool, each.identity().hostAndPort()))
                 .toArray();
@@ -67,6 +77,12 @@ public final class TableAffinity implements Affinity {
             }
         }
         return new TableAffinity(config, seats, pool, endpoints);
+    }
+
+    private static int tentativePerSecond(TableConfig table) {
+        long byRoom =
+                table.size() / TENTATIVE_SHARE_DIVISOR * 1000L / table.idle().toMillis();
+        return (int) Math.max(1, Math.min(byRoom, MOST_TENTATIVE_PER_SECOND));
     }
 
     private static byte[] name(TableConfig table) {
@@ -109,6 +125,11 @@ public final class TableAffinity implements Affinity {
     /** Whether a session ends some time after it began, though something goes on under it. */
     boolean endsWhatLasts() {
         return endsWhatLasts;
+    }
+
+    /** Whether there may be one more session now for a client that may be forged. */
+    boolean tryAdmitTentative(long nowNanos) {
+        return tentative.tryTake(tentativePerSecond, nowNanos);
     }
 
     /** The part of {@code worker} in the table. */

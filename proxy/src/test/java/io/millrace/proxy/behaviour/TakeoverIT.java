@@ -90,15 +90,19 @@ class TakeoverIT {
                   - { name: game, bind: "127.0.0.1:%d", protocol: udp, pool: game }
                   - { name: hashed, bind: "127.0.0.1:0", protocol: udp, pool: hashed }
                   - { name: fixed, bind: "127.0.0.1:0", protocol: udp, pool: fixed }
+                  - { name: small, bind: "127.0.0.1:0", protocol: udp, pool: small }
+                  - { name: dns, bind: "127.0.0.1:0", protocol: udp, pool: small, udp: { responses: 1 } }
                 pools:
                   - { name: app, balance: round-robin, affinity: { table: { on: source } }, zones: [ { name: z, endpoints: [ %s ] } ] }
                   - { name: game, balance: round-robin, zones: [ { name: z, endpoints: [ %s ] } ] }
                   - { name: hashed, balance: maglev, zones: [ { name: z, endpoints: [ %s ] } ] }
                   - { name: fixed, balance: maglev, hash: { bounded-load: off }, zones: [ { name: z, endpoints: [ %s ] } ] }
+                  - { name: small, affinity: { table: { on: flow, size: 1000, idle: 2m } }, zones: [ { name: z, endpoints: [ %s ] } ] }
                 cluster: { bind: "127.0.0.1:%d", peers: [ "127.0.0.1:%d", "127.0.0.1:%d" ], detection: fast }
                 """.formatted(
                         datagrams,
                         tcp.stream().map(each -> '"' + each.address() + '"').collect(Collectors.joining(", ")),
+                        games,
                         games,
                         games,
                         games,
@@ -153,13 +157,12 @@ class TakeoverIT {
         }
     }
 
-    /** Flows whose clients have gone on after an answer, and where each of them goes. */
+    /** Flows whose clients have asked once, and where each of them goes. */
     private Map<UdpClient, String> beginFlows(InetSocketAddress listener, int count) throws IOException {
         Map<UdpClient, String> answers = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             UdpClient client = UdpClient.of(listener);
             clients.add(client);
-            client.ask("hello");
             answers.put(client, client.ask("hello"));
         }
         return answers;
@@ -204,6 +207,32 @@ class TakeoverIT {
         for (int client = 1; client <= 9; client++) {
             assertThat(ask(address(other, "web"), client)).isEqualTo(answers.get(client - 1));
         }
+    }
+
+    @Test
+    void areToldInAFloodOnceTheyGoOnAndNotAtAllWhereTheirAnswerEndsTheFlow() throws Exception {
+        Node one = start("one", firstPort);
+        Node other = start("other", secondPort);
+        awaitMembers(one, 2);
+        awaitMembers(other, 2);
+        beginFlows(address(one, "dns"), 5);
+        var untold = one.meters()
+                .get("millrace.udp.flows.untold")
+                .tag("listener", "small")
+                .functionCounter();
+        UdpClient last = null;
+        int begun = 0;
+        while (untold.count() < 10) {
+            assertThat(++begun).as("flows, 2 of which are told in a second").isLessThan(250);
+            last = UdpClient.from("127.0.1." + begun, address(one, "small"));
+            clients.add(last);
+            last.ask("hello");
+        }
+        awaitSessions(other, "small", begun - 10);
+
+        String answer = last.ask("hello");
+        awaitSessions(other, "small", begun - 9);
+        assertThat(goOnAt(address(other, "small"), List.of(last))).containsValue(answer);
     }
 
     @Test
@@ -266,7 +295,7 @@ class TakeoverIT {
         }
     }
 
-    /** @param servedNanos when its second answer had come, after which it goes on */
+    /** @param servedNanos when its answer had come */
     private record Player(UdpClient client, String answer, long servedNanos) {}
 
     /** Begins flow after flow, each from another address. */
@@ -278,7 +307,6 @@ class TakeoverIT {
             synchronized (clients) {
                 clients.add(client);
             }
-            client.ask("hello");
             players.add(new Player(client, client.ask("hello"), System.nanoTime()));
         }
         return players;

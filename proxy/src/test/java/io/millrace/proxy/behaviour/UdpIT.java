@@ -12,7 +12,9 @@ import io.millrace.proxy.testing.UdpBackend;
 import io.millrace.proxy.testing.UdpClient;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -303,14 +305,34 @@ class UdpIT {
     }
 
     @Test
-    void clientsThatNeverGoOnAfterAnAnswerLeaveNoSession() throws Exception {
+    void aClientThatHasAskedOnceHasASession() throws Exception {
         startWithTable("flow");
-        for (int i = 0; i < 20; i++) {
-            try (UdpClient forged = UdpClient.of(millrace.address("dns"))) {
-                forged.ask("a");
-            }
+        client = UdpClient.of(millrace.address("dns"));
+        String own = client.ask("a");
+        Await.until("its flow ended", () -> ended("idle") == 1);
+        assertThat(client.ask("a")).isEqualTo(own);
+        assertThat(millrace.meter("millrace.pool.affinity.given")).isEqualTo(1);
+    }
+
+    @Test
+    void aFlowThatGoesOnByItsEndpointAloneHasItsSessionAgain() throws Exception {
+        try (DatagramSocket sender = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            millrace = TestNode.start(
+                    1,
+                    "listeners: [ { name: dns, bind: 127.0.0.1:0, protocol: udp, pool: app } ]\n"
+                            + pool(
+                                    "affinity: { table: { on: flow, idle: 1s } }, ",
+                                    "127.0.0.1:" + sender.getLocalPort()));
+            client = UdpClient.of(millrace.address("dns"));
+            client.send("subscribe");
+            DatagramPacket packet = new DatagramPacket(new byte[16], 16);
+            sender.setSoTimeout(10_000);
+            sender.receive(packet);
+            Await.until("a session", () -> millrace.meter("millrace.sessions") == 1);
+            Await.until("its end, since the flow might be forged", () -> millrace.meter("millrace.sessions") == 0);
+            sender.send(packet);
+            Await.until("a session again", () -> millrace.meter("millrace.sessions") == 1);
         }
-        assertThat(millrace.meter("millrace.pool.affinity.given")).isZero();
     }
 
     @Test

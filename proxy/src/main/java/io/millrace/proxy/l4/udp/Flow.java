@@ -66,7 +66,11 @@ public abstract class Flow {
      * expect no answer (syslog).
      */
     public final boolean lasting(long nowNanos) {
-        return confirmed || clientDatagrams >= SEVERAL && nowNanos - begunNanos >= A_WHILE_NANOS;
+        return confirmed || clientDatagrams >= SEVERAL && begunAWhileAgo(nowNanos);
+    }
+
+    final boolean begunAWhileAgo(long nowNanos) {
+        return nowNanos - begunNanos >= A_WHILE_NANOS;
     }
 
     /**

@@ -16,7 +16,7 @@ import io.millrace.sessionsync.key.KeyKind;
  *
  * <p>Threading: the worker of the flow.
  *
- * <p>Why flows are not told of at once: whoever forges addresses begins as many as he likes, and would fill the tables of all nodes. Clients
+ * <p>Why flows are told of at once only within a rate: whoever forges addresses begins as many as he likes, and would fill the tables of all nodes. Clients
  * that are known by their address are, since all that one of them begins at the same time has to lead to one endpoint.
  */
 final class FlowSession {
@@ -24,6 +24,9 @@ final class FlowSession {
     private final ClientSession session;
     private final boolean byFlow;
     private boolean told;
+
+    /** Whether it has a session that nothing keeps from expiring. */
+    private boolean tentative;
 
     private FlowSession(ClientSession session, boolean byFlow) {
         this.session = session;
@@ -51,10 +54,25 @@ final class FlowSession {
         return byFlow ? session.chooseOrNull(null, hashKey, nowNanos) : session.pickOrNull(null, hashKey, nowNanos);
     }
 
+    /** The flow has begun, and may be a forged one. Returns false when it goes without a session, since too many begin. */
+    boolean tryTellTentatively(Endpoint endpoint, long nowNanos) {
+        tentative = byFlow && session.trySettleTentatively(endpoint, nowNanos);
+        return tentative || !byFlow;
+    }
+
+    /** The flow goes on, forged or not, and must not outlive a session that it has. */
+    void prolong() {
+        if (tentative) {
+            tentative = false;
+            session.prolong();
+        }
+    }
+
     /** The flow is no forged one. */
     void tell(Endpoint endpoint, Worker worker) {
         if (byFlow && !told) {
             told = true;
+            tentative = false;
             session.settle(endpoint, worker.nowNanos());
         }
     }

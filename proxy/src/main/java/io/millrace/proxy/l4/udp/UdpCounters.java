@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** What a listener's datagrams came to since it was first configured. Threading: any thread. */
 public record UdpCounters(
         LongAdder opened,
+        LongAdder untold,
         Map<FlowEnd, LongAdder> ended,
         LongAdder clientDatagrams,
         LongAdder clientBytes,
@@ -16,6 +17,7 @@ public record UdpCounters(
 
     public UdpCounters() {
         this(
+                new LongAdder(),
                 new LongAdder(),
                 adders(FlowEnd.class),
                 new LongAdder(),

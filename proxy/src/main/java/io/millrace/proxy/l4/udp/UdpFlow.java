@@ -150,6 +150,14 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     void tell() {
         if (session != null && lasting(worker.coarseNanos())) {
             session.tell(endpoint, worker);
+        } else {
+            prolongSession();
+        }
+    }
+
+    private void prolongSession() {
+        if (session != null && begunAWhileAgo(worker.coarseNanos())) {
+            session.prolong();
         }
     }
 
@@ -203,6 +211,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     public void onDatagram(ByteBuf payload) {
         bytesFrom += payload.readableBytes();
         reportMuch();
+        prolongSession();
         relay.onAnswer(this, payload);
     }
 

@@ -154,6 +154,9 @@ public final class UdpRelay implements FlowEvents<UdpFlow> {
         flow.begin(nowNanos);
         try {
             flow.link(Sockets.connectUdp(worker, endpoint.address(), flow));
+            if (session != null && current.endsByIdleTimeOnly() && !session.tryTellTentatively(endpoint, nowNanos)) {
+                counters.untold().increment();
+            }
             return flow;
         } catch (IOException e) {
             String phrase = Sockets.unreachablePhraseOrNull(e);

@@ -26,6 +26,11 @@ public record UdpSettings(
         return responses == UdpConfig.NO_RESPONSES ? Math.min(idleNanos, UNANSWERED_NANOS) : idleNanos;
     }
 
+    /** Whether a client that has sent one datagram can count on the same endpoint for its next one; with {@code responses} it cannot. */
+    boolean endsByIdleTimeOnly() {
+        return responses == 0;
+    }
+
     boolean admits(InetSocketAddress client) {
         return clients == null || clients.contains(client.getAddress());
     }
