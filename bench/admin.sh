@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
 # Measures what clients of the admin listener cost those of the data path: the latency of requests at a fixed rate, alone, beside a flood of
-# questions, beside 100 clients that wait for events and never read while things change, beside 100 that take large answers slowly, and beside
+# questions, while weights change, the same beside 100 clients that wait for events and never read, beside 100 that take large answers slowly, and beside
 # some that look for the busiest of 5,000 connections.
 #
-#   bench/admin.sh [ROUNDS] [SECONDS] [RATE]       default: 2 rounds of 3 s at 5,000 requests a second, some 110 s in all
+#   bench/admin.sh [ROUNDS] [SECONDS] [RATE]       default: 2 rounds of 3 s at 5,000 requests a second, some 130 s in all
 #
 # A round before these, which is not told, gives the JVM's compilers their work; those of the generator, which begins anew for each study, have little.
 # Millrace has core 0 for itself; all else shares core 1. Needs nginx, wrk and curl, and ports 9790 to 9792.
-# MILLRACE_ADMIN_CLASSPATH: classes that are built already.
+# MILLRACE_JAVA and MILLRACE_JVM_OPTS work as for bin/millrace.
 set -euo pipefail
 
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 # shellcheck source=bench/jvm.sh
 source "$home/bench/jvm.sh"
 choose_java
-[[ -n ${MILLRACE_ADMIN_CLASSPATH:-} ]] || build_classpath "$home"
-classpath=${MILLRACE_ADMIN_CLASSPATH:-$classpath}
+build_classpath "$home"
+mvn -q -f "$home/pom.xml" -pl proxy -am -DskipTests package >&2
+MILLRACE_ARCHIVE=now "$home/bin/millrace" version
 rounds=${1:-2} seconds=${2:-3} rate=${3:-5000}
 admin=http://127.0.0.1:9792
 endpoint=/pools/backend/endpoints/127.0.0.1:9790
@@ -74,9 +75,10 @@ connections() {
   exec {held}>&-
 }
 
+# $2 is the number of clients.
 events() {
   local readers=() reader operator changes
-  for _ in {1..100}; do
+  for _ in $(seq "$2"); do
     exec {reader}<>/dev/tcp/127.0.0.1/9792
     printf 'GET /events HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n' >&"$reader"
     readers+=("$reader")
@@ -92,6 +94,7 @@ events() {
     done
   done &
   changes=$!
+  chrt --idle --pid 0 "$changes"
   measure "$1"
   kill "$changes"
   exec {operator}>&-
@@ -111,15 +114,15 @@ pools:
 YAML
 nginx -c "$work/backend.conf" &
 pids+=($!)
-taskset -c 0 "$java" -Xmx256m -XX:+UseParallelGC -XX:MetaspaceSize=64m "${jvm_options[@]}" -cp "$classpath" io.millrace.proxy.cli.Main run \
-  "$work/millrace.yaml" >"$work/millrace.log" 2>&1 &
+taskset -c 0 "$home/bin/millrace" run "$work/millrace.yaml" >"$work/millrace.log" 2>&1 &
 pids+=($!)
 until grep -qs 'admin on' "$work/millrace.log"; do sleep 0.2; done
 
 round() {
   measure alone
   flood flood
-  events events
+  events changes 0
+  events events 100
   slow slow
   connections connections
 }
@@ -128,4 +131,8 @@ load 5 >/dev/null
 round >/dev/null
 for ((told = 1; told <= rounds; told++)); do
   round
+done | tee "$work/rounds"
+for study in alone flood changes events slow connections; do
+  sed -n "s/,//g; s/^$study .* p99 \([0-9]*\) .*/\1/p" "$work/rounds" | sort -n |
+    awk -v study="$study" '{ p99[NR] = $1 } END { printf "%-11s p99: median %d us, from %d to %d\n", study, p99[int(NR / 2) + 1], p99[1], p99[NR] }'
 done

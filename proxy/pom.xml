@@ -12,7 +12,7 @@
 
   <properties>
     <!-- The tests of what a connection may do, whatever carries it. -->
-    <test.everyTransport>**/behaviour/*IT.java,**/hostile/*IT.java,**/http/*IT.java,**/l4/*IT.java,**/socket/*IT.java,**/tls/*IT.java,**/upstream/*IT.java</test.everyTransport>
+    <test.everyTransport>**/behaviour/*IT.java,**/hostile/*IT.java,**/http/*IT.java,**/l4/**/*IT.java,**/socket/*IT.java,**/tls/*IT.java,**/upstream/*IT.java</test.everyTransport>
   </properties>
 
   <dependencies>
@@ -133,7 +133,7 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- Makes the system call for large pipes on Java 17. The last one, so that Java opens it only then. -->
+      <!-- Makes the system calls for large pipes and priorities on Java 17. The last one, so that Java opens it only then. -->
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
     </dependency>

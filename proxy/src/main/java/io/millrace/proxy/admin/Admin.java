@@ -32,6 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Admin implements AutoCloseable {
 
+    /**
+     * What the names of its threads begin with, for who wants to lower their priority. The one that reloads is not among them: it starts threads that
+     * traffic depends on, which inherit its priority.
+     */
+    public static final String THREAD_PREFIX = "millrace-admin";
+
     private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
     private static final int BACKLOG = 128;
 
@@ -155,14 +161,15 @@ public final class Admin implements AutoCloseable {
     private void begin(Node steered) {
         node = steered;
         service = new Service(node, reloads);
-        loop = new SideLoop("millrace-admin", Transport.NIO);
+        loop = new SideLoop(THREAD_PREFIX, Transport.NIO);
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();
         crew = new Crew(
                 loop.loop(),
                 turns,
-                new Work("millrace-admin-work", loop.loop(), NanoClock::now),
-                new Work("millrace-admin-waiting", loop.loop(), NanoClock::now),
+                new Work(THREAD_PREFIX + "-work", loop.loop(), NanoClock::now),
+                new Work(THREAD_PREFIX + "-waiting", loop.loop(), NanoClock::now),
+                new Work("millrace-reload", loop.loop(), NanoClock::now),
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
                 unsent);
         if (door != null) {
@@ -230,6 +237,7 @@ public final class Admin implements AutoCloseable {
             loop.close();
             crew.work().close();
             crew.waiting().close();
+            crew.reloading().close();
         }
     }
 }

@@ -56,9 +56,19 @@ final class AdminServer implements AutoCloseable {
     /**
      * Who works for the admin listener, from the start of the node to its end.
      *
-     * @param waiting for routes that wait for others, lest all the rest wait as well
+     * @param waiting for questions that wait for others, lest all the rest wait as well
+     * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@link Admin#THREAD_PREFIX}
      */
-    record Crew(EventLoop loop, Turns turns, Work work, Work waiting, EventClients events, Unsent unsent) {}
+    record Crew(
+            EventLoop loop, Turns turns, Work work, Work waiting, Work reloading, EventClients events, Unsent unsent) {
+
+        private Work workFor(Route route) {
+            if (!route.waits()) {
+                return work;
+            }
+            return route.isOrder() ? reloading : waiting;
+        }
+    }
 
     AdminServer(Crew crew, Service service, Access access) {
         this.crew = crew;
@@ -116,6 +126,7 @@ final class AdminServer implements AutoCloseable {
                 pipeline.addLast(new SslHandler(tls.newEngineOrNull(channel.alloc(), null, EcCurve.ALL)));
             }
             pipeline.addLast(
+                    new SmallWrites(),
                     new HttpServerCodec(MOST_LINE, MOST_HEAD, MOST_BODY),
                     new Requests(MOST_BODY),
                     new AdminConnection(AdminServer.this, limit));
@@ -151,7 +162,7 @@ final class AdminServer implements AutoCloseable {
 
     /** Has a request be done; the answer is given to {@code then} on the loop. Threading: the loop. */
     void perform(Route route, Call call, Consumer<Answer> then) {
-        Work work = route.waits() ? crew.waiting() : crew.work();
+        Work work = crew.workFor(route);
         if (route.forAll()) {
             then.accept(answer(route, call));
         } else if (route.isOrder()) {

@@ -15,9 +15,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import io.millrace.proxy.metrics.Courtesy;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
@@ -74,20 +72,10 @@ final class Json {
     }
 
     static byte[] bytes(Object value) {
-        try (CourteousStream out = new CourteousStream()) {
-            MAPPER.writeValue(out, value);
-            return out.toByteArray();
+        try {
+            return MAPPER.writeValueAsBytes(value);
         } catch (IOException bug) {
             throw new IllegalStateException("a " + value.getClass().getName() + " cannot be written", bug);
-        }
-    }
-
-    /** Gets some 8 KB at a time. */
-    private static final class CourteousStream extends ByteArrayOutputStream {
-        @Override
-        public void write(byte[] bytes, int from, int count) {
-            super.write(bytes, from, count);
-            Courtesy.giveWay();
         }
     }
 

@@ -11,8 +11,6 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threading: the loop. Limits: one turn in 2 ms, which at some 0.2 ms for what follows from one is a tenth of a processor. Each
  * socket waits for one turn at most, and {@link EventClients} for what it has to tell ten times a second, so that connections bound the queue.
- *
- * <p>Why no priority of threads: it brought nothing, see docs/decisions/0004.
  */
 final class Turns {
 

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  * whoever asks when the work has begun is not among them, since what he has just changed might be missing.
  *
  * <p>Threading: the loop. Limits: each connection has one thing to be done, so that connections bound the queues; and what has waited for
- * 4 s is refused, since whoever asked may have given up, and must not find later that his order was carried out after all. The thread
- * ends when there was nothing to do for 10 s.
+ * 4 s is refused, since whoever asked may have given up, and must not find later that his order was carried out after all.
+ * <br>Why: the thread is started at once, so that it has the priority of who makes this, and not that of the loop.
  */
 final class Work implements AutoCloseable {
 
@@ -32,8 +32,6 @@ final class Work implements AutoCloseable {
 
     /** Enough for the status of a thousand endpoints, which takes some milliseconds, several times a second. */
     static final int PERCENT_FOR_QUESTIONS = 3;
-
-    private static final long IDLE_SECONDS = 10;
 
     private final EventLoop loop;
     private final LongSupplier clock;
@@ -48,12 +46,12 @@ final class Work implements AutoCloseable {
         this.clock = clock;
         orders = new Lane(new Budget(PERCENT_FOR_ORDERS, clock.getAsLong()));
         questions = new Lane(new Budget(PERCENT_FOR_QUESTIONS, clock.getAsLong()));
-        thread = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+        thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread made = new Thread(task, threadName);
             made.setDaemon(true);
             return made;
         });
-        thread.allowCoreThreadTimeOut(true);
+        thread.prestartCoreThread();
     }
 
     /** Has an order carried out before all questions, and gives what came of it to {@code then}, on the loop. */

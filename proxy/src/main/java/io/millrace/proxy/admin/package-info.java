@@ -5,7 +5,8 @@
  * it is carried. Does not live here: anything on the way of traffic, nor how a report is made ({@code report}).
  *
  * <p>Entry type: {@link io.millrace.proxy.admin.Admin}. Threading: sockets belong to one loop, {@code millrace-admin}; what takes time is
- * done by {@code millrace-admin-work}, and what waits for others by {@code millrace-admin-waiting}. No worker waits for any of them.
+ * done by {@code millrace-admin-work}, what waits for workers by {@code millrace-admin-waiting}, a reload by {@code millrace-reload}.
+ * No worker waits for any of them.
  *
  * <p>Why a library speaks HTTP here, and not the engine of the data path: bodies are small and complete, speed counts for nothing,
  * and a mistake here must not be one there.

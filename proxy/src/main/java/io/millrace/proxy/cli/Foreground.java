@@ -105,10 +105,13 @@ final class Foreground {
 
     /** Why no failure ends this before a stop: the workers would serve on, and no signal would reach them. */
     private static void obey(Orders orders, Node node, Reloads reloads) throws InterruptedException {
+        TrafficFirst trafficFirst = new TrafficFirst();
+        trafficFirst.onConfig(reloads.running().config());
         for (Orders.Order order = orders.await(); order != Orders.Order.STOP; order = orders.await()) {
             try {
                 if (order == Orders.Order.RELOAD) {
                     reloads.reload();
+                    trafficFirst.onConfig(reloads.running().config());
                 } else {
                     node.reopenLogs();
                 }

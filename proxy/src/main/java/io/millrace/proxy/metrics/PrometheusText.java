@@ -29,15 +29,11 @@ public final class PrometheusText {
 
     private static final int BYTES_OF_A_LINE = 100;
 
-    private static final int CHARACTERS_AT_A_TIME = 8192;
-    private static final int METERS_AT_A_TIME = 256;
-
     private static final String[] BOUNDS = IntStream.range(0, Bounds.count())
             .mapToObj(range -> text(Bounds.seconds(range)))
             .toArray(String[]::new);
 
     private final StringBuilder text;
-    private int giveWayAt = CHARACTERS_AT_A_TIME;
 
     private PrometheusText(int lines) {
         text = new StringBuilder(lines * BYTES_OF_A_LINE);
@@ -47,13 +43,9 @@ public final class PrometheusText {
     public static byte[] of(MeterRegistry registry) {
         Map<String, List<Meter>> byName = new TreeMap<>();
         List<Meter> meters = registry.getMeters();
-        for (int i = 0; i < meters.size(); i++) {
-            Meter meter = meters.get(i);
+        for (Meter meter : meters) {
             byName.computeIfAbsent(name(meter.getId()), name -> new ArrayList<>())
                     .add(meter);
-            if (i % METERS_AT_A_TIME == 0) {
-                Courtesy.giveWay();
-            }
         }
         PrometheusText writer = new PrometheusText(meters.size());
         byName.forEach(writer::writeFamily);
@@ -80,14 +72,6 @@ public final class PrometheusText {
                 writeSample(
                         name, meter.getId(), meter.measure().iterator().next().getValue());
             }
-            giveWay();
-        }
-    }
-
-    private void giveWay() {
-        if (text.length() >= giveWayAt) {
-            Courtesy.giveWay();
-            giveWayAt = text.length() + CHARACTERS_AT_A_TIME;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.proxy.socket;
 
+import io.millrace.proxy.loop.SystemCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.epoll.Native;
 import io.netty.channel.unix.FileDescriptor;
@@ -8,6 +9,8 @@ import java.nio.ByteBuffer;
 
 /** A kernel pipe through which bytes go from one socket to another. Threading: one worker. */
 final class Pipe {
+
+    private static final int F_SETPIPE_SZ = 1031;
 
     private final FileDescriptor out;
     private final FileDescriptor in;
@@ -24,9 +27,12 @@ final class Pipe {
         return new Pipe(ends[0], ends[1]);
     }
 
-    /** Gives it room for {@code most} bytes while it is empty. Returns whether that could be tried. */
+    /** Gives it room for {@code most} bytes while it is empty. Returns whether that could be tried: a kernel that refuses leaves it as it is. */
     boolean tryGrow(int most) {
-        large = PipeGrowth.tryGrow(in, most);
+        large = SystemCall.tryPrepare();
+        if (large) {
+            SystemCall.FCNTL.make(in.intValue(), F_SETPIPE_SZ, most, 0);
+        }
         return large;
     }
 

@@ -58,7 +58,6 @@ final class Pipes extends Deadline {
         if (open == MOST) {
             return null;
         }
-        PipeGrowth.seek();
         try {
             Pipe pipe = Pipe.open();
             open++;

@@ -71,14 +71,17 @@ final class PipesTest {
     @Test
     void aPipeTakesAsMuchAsItWasGivenRoomFor() throws IOException {
         FileDescriptor[] pipe = FileDescriptor.pipe();
+        Pipe grown = Pipe.open();
         try {
-            PipeGrowth.seek();
-            Await.until("grown", () -> PipeGrowth.tryGrow(pipe[1], LARGE_BYTES));
+            Await.until("grown", () -> grown.tryGrow(LARGE_BYTES));
             ByteBuffer some = ByteBuffer.allocateDirect(LARGE_BYTES / 16);
             for (int i = 0; i < 16; i++) {
                 assertThat(pipe[1].write(some, 0, some.capacity())).isEqualTo(some.capacity());
+                grown.fill(pipe[0], some.capacity());
             }
+            assertThat(grown.bytes()).isEqualTo(LARGE_BYTES);
         } finally {
+            grown.close();
             pipe[0].close();
             pipe[1].close();
         }

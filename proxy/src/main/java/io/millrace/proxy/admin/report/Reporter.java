@@ -19,7 +19,6 @@ import io.millrace.proxy.listener.Listener;
 import io.millrace.proxy.loop.ConnectionOrder;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.loop.WallClock;
-import io.millrace.proxy.metrics.Courtesy;
 import io.millrace.proxy.node.InForce;
 import io.millrace.proxy.node.InForce.BoundListener;
 import io.millrace.proxy.node.Node;
@@ -187,7 +186,6 @@ public final class Reporter {
                         pool.plan().members().get(i),
                         member,
                         LatencyReport.ofOrNull(figures.endpoint(endpoint))));
-                Courtesy.giveWay();
             }
         }
         int available = (int) endpoints.stream()

@@ -1,4 +1,4 @@
-package io.millrace.proxy.socket;
+package io.millrace.proxy.loop;
 
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
@@ -10,36 +10,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The system call {@code fcntl} with a number, made by JNA.
+ * The C library's {@code syscall}, called by JNA.
  *
  * <p>Threading: any. Limits: JNA copies its native part to {@code ~/.cache/JNA/temp} or {@code java.io.tmpdir} to load it, and a machine may
  * forbid either.
  */
-final class JnaFcntl {
+final class JnaSyscall {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JnaFcntl.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JnaSyscall.class);
 
     /** JNA's own, which would print a stack trace where it may unpack nothing. It is kept here, since Java forgets levels of loggers that nobody holds. */
     private static final java.util.logging.Logger JNA_LOG = java.util.logging.Logger.getLogger("com.sun.jna");
 
-    private JnaFcntl() {}
+    private JnaSyscall() {}
 
-    /** The call, which takes descriptor, command and number and returns what the kernel does; null where JNA cannot be loaded. */
+    /** The call, which takes its number and four arguments, all {@code long}; null where JNA cannot be loaded. */
     static MethodHandle findOrNull() {
         JNA_LOG.setLevel(Level.OFF);
         try {
-            Native.register(JnaFcntl.class, NativeLibrary.getProcess());
-            MethodType type = MethodType.methodType(int.class, int.class, int.class, int.class);
-            return MethodHandles.lookup().findStatic(JnaFcntl.class, "fcntl", type);
+            Native.register(JnaSyscall.class, NativeLibrary.getProcess());
+            MethodType type =
+                    MethodType.methodType(long.class, long.class, long.class, long.class, long.class, long.class);
+            return MethodHandles.lookup().findStatic(JnaSyscall.class, "syscall", type);
         } catch (LinkageError e) {
             LOG.info(
-                    "pipes keep their size, so large answers over TCP cost more: JNA cannot be loaded: {}",
+                    "pipes keep their size and threads their priority, which costs some speed: JNA cannot be loaded: {}",
                     e.getMessage());
             return null;
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("fcntl", e);
+            throw new LinkageError("syscall", e);
         }
     }
 
-    private static native int fcntl(int descriptor, int command, int number);
+    private static native long syscall(long number, long first, long second, long third, long fourth);
 }

@@ -1,4 +1,4 @@
-package io.millrace.proxy.socket;
+package io.millrace.proxy.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,15 +15,15 @@ import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
-final class JnaFcntlTest {
+final class JnaSyscallTest {
 
-    private static final int F_GETFD = 1;
+    private static final long F_GETFD = 1;
 
     @Test
     void asksTheKernel() throws Throwable {
-        MethodHandle fcntl = JnaFcntl.findOrNull();
-        int noSuchDescriptor = (int) fcntl.invokeExact(-1, F_GETFD, 0);
-        int standardInput = (int) fcntl.invokeExact(0, F_GETFD, 0);
+        MethodHandle syscall = JnaSyscall.findOrNull();
+        long noSuchDescriptor = (long) syscall.invokeExact(SystemCall.FCNTL.number(), -1L, F_GETFD, 0L, 0L);
+        long standardInput = (long) syscall.invokeExact(SystemCall.FCNTL.number(), 0L, F_GETFD, 0L, 0L);
         assertThat(noSuchDescriptor).isEqualTo(-1);
         assertThat(standardInput).isNotNegative();
     }
@@ -36,7 +36,7 @@ final class JnaFcntlTest {
                         "-Djna.tmpdir=/proc/no-such-folder",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        JnaFcntlTest.class.getName())
+                        JnaSyscallTest.class.getName())
                 .redirectErrorStream(true)
                 .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -46,7 +46,7 @@ final class JnaFcntlTest {
 
     /** Ends the log before the process, since a thread of its own writes it. */
     public static void main(String[] ignored) {
-        boolean found = JnaFcntl.findOrNull() != null;
+        boolean found = JnaSyscall.findOrNull() != null;
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
         System.exit(found ? 1 : 0);
     }
