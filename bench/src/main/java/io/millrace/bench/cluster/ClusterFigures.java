@@ -22,10 +22,14 @@ public final class ClusterFigures {
     private static final int LIVE = 50_000;
     private static final int TOLD_PER_SECOND = 1_000;
     private static final int SERVED_PER_SECOND = 1_000;
+    private static final int SLOW_KILOBYTES_PER_SECOND = 10;
     private static final int SERVED_SECONDS = 5;
 
     /* Until then the compilers of all nodes are at work. */
     private static final int FLOODS_BEFORE = 4;
+
+    /* A worker stands still for the collector, which must not wait for the core that all peers share. */
+    private static final List<String> WORKER_AND_COLLECTOR = List.of("worker", "VM Thread", "GC Thread");
 
     /** What can be measured. */
     private enum Study {
@@ -262,7 +266,7 @@ public final class ClusterFigures {
     /* Each client is a session of which the peers are told. */
     private void peers() throws IOException {
         Takeover takeover = new Takeover(cluster);
-        NodeProcess flooder = cluster.startInBackground(Takeover.HOSTS);
+        NodeProcess flooder = cluster.start(Takeover.HOSTS);
         LabCluster.await(flooder, state -> state.members() == Takeover.HOSTS && state.ready());
         int client = 1;
         for (int warmUp = 0; warmUp < FLOODS_BEFORE; warmUp++) {
@@ -271,17 +275,42 @@ public final class ClusterFigures {
             takeover.answered();
             flooder.answer();
         }
-        client = serve(takeover, client);
+        for (NodeProcess peer : List.of(flooder, takeover.node(2), takeover.node(3))) {
+            peer.pin("", 1);
+        }
+        takeover.clients().pin("", 0);
+        for (int round = 0; round < 2 * ROUNDS; round++) {
+            int core = round % 2;
+            takeover.node(1).pin("", core);
+            for (String threads : WORKER_AND_COLLECTOR) {
+                takeover.node(1).pin(threads, 0);
+            }
+            row("replication runs on", core == 0 ? "the worker's core" : "another core", "");
+            client = serveBesideTroubles(takeover, flooder, client);
+        }
+    }
+
+    /* The number of the next client. */
+    private int serveBesideTroubles(Takeover takeover, NodeProcess flooder, int from) {
+        int client = serve(takeover, from);
         row("a client's answer, p99, all peers being well", text(takeover.answered()), "");
         flooder.tell("flood", SERVED_SECONDS);
         client = serve(takeover, client);
         String flooded = text(takeover.answered());
         long changes = Long.parseLong(flooder.answer()) / SERVED_SECONDS;
         row(String.format(Locale.ROOT, "while a peer tells of %,d changes a second", changes), flooded, "the same");
-        flooder.kill();
-        takeover.node(3).freeze();
-        serve(takeover, client);
+        cluster.lan().throttle(3, SLOW_KILOBYTES_PER_SECOND);
+        client = serve(takeover, client);
+        row("while a peer gets " + SLOW_KILOBYTES_PER_SECOND + " kB a second", text(takeover.answered()), "the same");
+        cluster.lan().mend();
+        takeover.node(2).freeze();
+        client = serve(takeover, client);
         row("while a peer is frozen", text(takeover.answered()), "the same");
+        takeover.node(2).thaw();
+        client = serve(takeover, client);
+        row("while it comes back", text(takeover.answered()), "the same");
+        LabCluster.await(flooder, state -> state.members() == Takeover.HOSTS);
+        return client;
     }
 
     /* The number of the next client. */

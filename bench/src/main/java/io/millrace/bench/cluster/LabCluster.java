@@ -53,13 +53,6 @@ final class LabCluster implements AutoCloseable {
         return run(host, name(host), node(host, aheadMillis));
     }
 
-    /** Starts a node that gets what the other processes leave of the machine's processors. */
-    NodeProcess startInBackground(int host) {
-        List<String> command = new ArrayList<>(List.of("nice", "-n", "19"));
-        command.addAll(node(host, 0));
-        return run(host, name(host), command);
-    }
-
     private static String name(int host) {
         return "node-" + host;
     }

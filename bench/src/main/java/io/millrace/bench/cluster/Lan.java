@@ -108,6 +108,12 @@ final class Lan implements AutoCloseable {
         rule("numgen random mod 100 < " + percent);
     }
 
+    /** From now on a host gets so much at most; packets beyond that are lost. */
+    void throttle(int host, int kilobytesPerSecond) {
+        mend();
+        rule("oifname " + names(IntStream.of(host)) + " limit rate over " + kilobytesPerSecond + " kbytes/second");
+    }
+
     /** From now on no packet passes between these hosts and the others; those of either part reach each other. */
     void part(int... some) {
         mend();

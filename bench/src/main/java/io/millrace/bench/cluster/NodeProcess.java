@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -164,14 +166,41 @@ final class NodeProcess implements AutoCloseable {
         frozen = false;
     }
 
+    /** From now on those of its threads whose names begin so, and those that they start, run on one core. */
+    void pin(String threadPrefix, int core) throws IOException {
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid() + "/task"))) {
+            for (Path thread : threads) {
+                try {
+                    if (Files.readString(thread.resolve("comm")).startsWith(threadPrefix)) {
+                        run(
+                                "taskset",
+                                "-cp",
+                                Integer.toString(core),
+                                thread.getFileName().toString());
+                    }
+                } catch (IOException | IllegalStateException failed) {
+                    if (Files.exists(thread)) {
+                        throw failed;
+                    }
+                }
+            }
+        }
+    }
+
     private void signal(String signal) {
+        run("kill", "-" + signal, Long.toString(pid()));
+    }
+
+    private void run(String... command) {
         try {
-            int exit = new ProcessBuilder("kill", "-" + signal, Long.toString(pid()))
+            int exit = new ProcessBuilder(command)
                     .inheritIO()
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start()
                     .waitFor();
             if (exit != 0) {
-                throw new IllegalStateException("kill -" + signal + " of node " + name + " failed with " + exit);
+                throw new IllegalStateException(
+                        String.join(" ", command) + " for node " + name + " failed with " + exit);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

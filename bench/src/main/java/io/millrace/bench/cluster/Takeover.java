@@ -126,6 +126,11 @@ final class Takeover {
         clients.tell(words.toArray());
     }
 
+    /** The process of clients and backends. */
+    NodeProcess clients() {
+        return clients;
+    }
+
     NodeProcess node(int host) {
         return nodes.get(host - 1);
     }

@@ -98,6 +98,20 @@ final class ClusterFaultsIT {
     }
 
     @Test
+    void nobodyWaitsForASlowNodeAndItCatchesUp() {
+        cluster.lan().throttle(1, 20);
+        int first = assign(nodes.get(1), MANY, 6);
+        awaitKnown(nodes.get(2), first, MANY, 6);
+        assertThat(nodes.get(0).look().sessions()).isLessThan(known);
+        assertThat(nodes.get(1).look().queuedBytes()).isLessThan(MOST_QUEUED_BYTES);
+
+        cluster.lan().mend();
+
+        LabCluster.awaitEqual(nodes, known);
+        awaitKnown(nodes.get(0), first, MANY, 6);
+    }
+
+    @Test
     void aNodeThatFloodsTheOthersCrowdsOutNobody() {
         NodeProcess flooder = nodes.get(0);
         List<NodeProcess> others = nodes.subList(1, 3);
