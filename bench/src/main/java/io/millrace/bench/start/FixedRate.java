@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -31,7 +32,8 @@ final class FixedRate {
     private final int perSecond;
     private final long[] latenciesNanos;
     private final boolean[] answered;
-    private final long beganNanos = System.nanoTime();
+    private final List<Thread> senders = new ArrayList<>();
+    private final CompletableFuture<Long> beganNanos = new CompletableFuture<>();
 
     private FixedRate(int port, int perSecond, int requests) {
         this.port = port;
@@ -40,20 +42,26 @@ final class FixedRate {
         this.answered = new boolean[requests];
     }
 
-    /** Sends for {@code millis} and returns when all that was sent has ended. */
-    static Outcome send(int port, int perSecond, int millis) throws InterruptedException {
+    /** A load of {@code millis} that waits for {@link #send}. Why: to start its threads takes milliseconds, which would count as latency. */
+    static FixedRate prepare(int port, int perSecond, int millis) {
         FixedRate load = new FixedRate(port, perSecond, (int) ((long) perSecond * millis / 1000));
-        List<Thread> senders = new ArrayList<>();
         for (int i = 0; i < CONNECTIONS; i++) {
             int first = i;
             Thread sender = new Thread(() -> load.sendEveryOther(first), "sender");
+            sender.setDaemon(true);
             sender.start();
-            senders.add(sender);
+            load.senders.add(sender);
         }
+        return load;
+    }
+
+    /** Sends from now on, and returns when all that was sent has ended. */
+    Outcome send() throws InterruptedException {
+        beganNanos.complete(System.nanoTime());
         for (Thread sender : senders) {
             sender.join();
         }
-        return load.outcome();
+        return outcome();
     }
 
     private void sendEveryOther(int first) {
@@ -78,7 +86,7 @@ final class FixedRate {
     }
 
     private long dueNanos(int index) {
-        return beganNanos + TimeUnit.SECONDS.toNanos(1) * index / perSecond;
+        return beganNanos.join() + TimeUnit.SECONDS.toNanos(1) * index / perSecond;
     }
 
     private static void await(long dueNanos) {

@@ -69,7 +69,7 @@ public final class StartBench {
     }
 
     private void warmUp(int serverPort) throws InterruptedException {
-        FixedRate.send(serverPort, perSecond, WARM_UP_MILLIS);
+        FixedRate.prepare(serverPort, perSecond, WARM_UP_MILLIS).send();
     }
 
     private Round round(int serverPort, Path file) throws IOException, InterruptedException {
@@ -77,6 +77,7 @@ public final class StartBench {
         Files.writeString(file, configuration(port, serverPort));
         List<String> line = new ArrayList<>(command);
         line.addAll(List.of("run", file.toString()));
+        FixedRate load = FixedRate.prepare(port, perSecond, FIRST_SECOND_MILLIS);
         long beganNanos = System.nanoTime();
         Process millrace = new ProcessBuilder(line)
                 .redirectErrorStream(true)
@@ -85,7 +86,7 @@ public final class StartBench {
         try {
             long firstByteNanos = awaitFirstByte(port, beganNanos, millrace) - beganNanos;
             long startCpuMillis = cpuMillis(millrace);
-            FixedRate.Outcome firstSecond = FixedRate.send(port, perSecond, FIRST_SECOND_MILLIS);
+            FixedRate.Outcome firstSecond = load.send();
             return new Round(firstByteNanos, startCpuMillis, firstSecond, cpuMillis(millrace) - startCpuMillis);
         } finally {
             millrace.destroy();
