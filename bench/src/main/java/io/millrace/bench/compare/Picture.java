@@ -94,7 +94,10 @@ final class Picture {
         double advantage = summary.advantage(study.name(), contender, figure);
         int end = x(Math.min(LONGEST, Math.max(0.01, Double.isFinite(advantage) ? advantage : LONGEST)));
         String value = figure.text(summary.median(study.name(), contender, figure))
-                + String.format(Locale.ROOT, "  (%.2fx)", summary.ratio(study.name(), contender, figure));
+                + String.format(
+                        Locale.ROOT,
+                        "  (%.2fx)",
+                        summary.ratio(study.name(), contender, figure).median());
         return rect(LEFT, y, end - LEFT, BAR_HEIGHT, colour(contender))
                 + "\n"
                 + text(WIDTH - 16, y + BAR_HEIGHT - 4, "end", value, "#222222", "normal");

@@ -48,7 +48,8 @@ final class Report {
         return text
                 + String.format(
                         Locale.ROOT,
-                        "%nMedians of %d rounds; %s. Load average of the machine before a run: at most %.1f.%n",
+                        "%nMedians of %d rounds; %s. Load average of the machine before a run: at most %.1f.%n"
+                                + "Ratios are medians of the rounds' ratios, from six rounds on with their 95 %% confidence interval.%n",
                         rounds,
                         settings(),
                         busiest);
@@ -108,7 +109,7 @@ final class Report {
         return Double.isNaN(value) ? NOTHING : figure.text(value);
     }
 
-    private static String ratio(double ratio) {
-        return Double.isFinite(ratio) ? String.format(Locale.ROOT, "%.2f", ratio) : NOTHING;
+    private static String ratio(PairedRatio ratio) {
+        return Double.isFinite(ratio.median()) ? ratio.text() : NOTHING;
     }
 }

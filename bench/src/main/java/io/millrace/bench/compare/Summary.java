@@ -1,9 +1,9 @@
 package io.millrace.bench.compare;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalDouble;
-import java.util.function.DoubleBinaryOperator;
+import java.util.stream.IntStream;
 
 /** Medians over the rounds, and ratios to the best peer. */
 record Summary(List<Run> runs) {
@@ -28,42 +28,61 @@ record Summary(List<Run> runs) {
 
     /** The median of a figure over the rounds, NaN when it was not measured. */
     double median(String study, String contender, Figure figure) {
-        return median(runs.stream()
+        return median(values(study, contender, figure));
+    }
+
+    /** In the order of the rounds, with NaN for a run that lacks the figure. */
+    private double[] values(String study, String contender, Figure figure) {
+        return runs.stream()
                 .filter(run -> run.study().equals(study) && run.contender().equals(contender))
                 .mapToDouble(run -> run.value(figure))
-                .filter(value -> !Double.isNaN(value))
-                .toArray());
+                .toArray();
     }
 
     /** The middle one of the values, the mean of the two in the middle of an even number, NaN of none. */
     static double median(double... values) {
-        if (values.length == 0) {
+        double[] sorted = sortedNumbers(values);
+        if (sorted.length == 0) {
             return Double.NaN;
         }
-        double[] sorted = values.clone();
-        Arrays.sort(sorted);
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** The best median among the peers from the packages, NaN without one. */
-    double bestPeer(String study, Figure figure) {
-        DoubleBinaryOperator better = figure.moreIsBetter() ? Math::max : Math::min;
-        OptionalDouble best = contenders(Contender.Side.PEER).stream()
-                .mapToDouble(peer -> median(study, peer, figure))
+    /** Those that are not NaN, the least first. */
+    static double[] sortedNumbers(double... values) {
+        return Arrays.stream(values)
                 .filter(value -> !Double.isNaN(value))
-                .reduce(better);
-        return best.orElse(Double.NaN);
+                .sorted()
+                .toArray();
     }
 
-    /** A contender's median over the best peer's: above 1 is ahead where more is better, below 1 where less is. NaN when either is missing. */
-    double ratio(String study, String contender, Figure figure) {
-        return median(study, contender, figure) / bestPeer(study, figure);
+    /** The best median among the peers from the packages, NaN without one. */
+    double bestPeer(String study, Figure figure) {
+        return median(valuesOfBestPeer(study, figure));
+    }
+
+    private double[] valuesOfBestPeer(String study, Figure figure) {
+        Comparator<double[]> byMedian = Comparator.comparingDouble(Summary::median);
+        return contenders(Contender.Side.PEER).stream()
+                .map(peer -> values(study, peer, figure))
+                .filter(values -> !Double.isNaN(median(values)))
+                .max(figure.moreIsBetter() ? byMedian : byMedian.reversed())
+                .orElse(new double[0]);
+    }
+
+    /** A contender over the best peer, round by round: above 1 is ahead where more is better, below 1 where less is. */
+    PairedRatio ratio(String study, String contender, Figure figure) {
+        double[] own = values(study, contender, figure);
+        double[] peer = valuesOfBestPeer(study, figure);
+        return PairedRatio.of(IntStream.range(0, Math.min(own.length, peer.length))
+                .mapToDouble(round -> own[round] / peer[round])
+                .toArray());
     }
 
     /** The ratio the way round that makes more better, for pictures. */
     double advantage(String study, String contender, Figure figure) {
-        double ratio = ratio(study, contender, figure);
+        double ratio = ratio(study, contender, figure).median();
         return figure.moreIsBetter() ? ratio : 1 / ratio;
     }
 

@@ -27,6 +27,25 @@ class SummaryTest {
     private final List<Run> runs = new ArrayList<>();
 
     @Test
+    void ratiosAreTakenWithinRoundsSoThatTheMachinesPaceCancelsOut() {
+        double[] ours = {Double.NaN, 55, 90, 220};
+        double[] theirs = {10, 50, 100, 200};
+        for (int round = 0; round < ours.length; round++) {
+            runs.add(run("work", "millrace", Contender.Side.OURS, round + 1, MORE, ours[round]));
+            runs.add(run("work", "nginx", Contender.Side.PEER, round + 1, MORE, theirs[round]));
+        }
+        assertThat(new Summary(runs).ratio("work", "millrace", MORE).text()).isEqualTo("1.10");
+    }
+
+    @Test
+    void theIntervalOfARatioLiesBetweenTheRanksThatTablesOfTheSignTestName() {
+        assertThat(PairedRatio.of(5, 1, 4, 2, 3).text()).isEqualTo("3.00");
+        assertThat(PairedRatio.of(5, 1, 6, 4, 2, 3).text()).isEqualTo("3.50 (1.00 to 6.00)");
+        assertThat(PairedRatio.of(IntStream.rangeClosed(1, 20).asDoubleStream().toArray()))
+                .isEqualTo(new PairedRatio(10.5, 6, 15));
+    }
+
+    @Test
     void theMedianIsTheMiddleOneOrTheMeanOfTwo() {
         assertThat(Summary.median(5, 1, 9)).isEqualTo(5);
         assertThat(Summary.median(1, 9, 5, 3)).isEqualTo(4);
@@ -40,10 +59,10 @@ class SummaryTest {
         runsOf("start", LESS, Map.of("millrace", 700.0, "haproxy", 50.0, "nginx", 70.0));
         Summary summary = new Summary(runs);
 
-        assertThat(summary.ratio("work", "millrace", MORE)).isEqualTo(1.2, within(1e-9));
-        assertThat(summary.ratio("start", "millrace", LESS)).isEqualTo(14);
+        assertThat(summary.ratio("work", "millrace", MORE).median()).isEqualTo(1.2, within(1e-9));
+        assertThat(summary.ratio("start", "millrace", LESS).median()).isEqualTo(14);
         assertThat(summary.advantage("start", "millrace", LESS)).isEqualTo(1 / 14.0);
-        assertThat(summary.ratio("nothing", "millrace", LESS)).isNaN();
+        assertThat(summary.ratio("nothing", "millrace", LESS).median()).isNaN();
     }
 
     @Test
