@@ -1,0 +1,50 @@
+package io.millrace.proxy.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.millrace.proxy.testing.Background;
+import io.netty.channel.EventLoop;
+import io.netty.channel.uring.IoUring;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Loops of io_uring that end while a timer is set. Where the kernel writes into freed memory, the C library aborts the process of this test. */
+@Timeout(60)
+final class EndingRingsIT {
+    private static final int THREADS = 6;
+    private static final int LOOPS_EACH = 60;
+
+    @Test
+    void leaveTheHeapWhole() throws Exception {
+        assumeTrue(IoUring.isAvailable(), "io_uring");
+        try (Background background = new Background()) {
+            List<Future<Integer>> threads = Stream.generate(() -> background.start(EndingRingsIT::startAndEndLoops))
+                    .limit(THREADS)
+                    .toList();
+            for (Future<Integer> ended : threads) {
+                assertThat(ended.get()).isEqualTo(LOOPS_EACH);
+            }
+        }
+    }
+
+    private static int startAndEndLoops() {
+        int ended = 0;
+        for (int i = 0; i < LOOPS_EACH; i++) {
+            EventLoop loop;
+            try (SideLoop side = new SideLoop("ending", Transport.IO_URING)) {
+                loop = side.loop();
+                loop.scheduleAtFixedRate(() -> {}, 1 + i % 3, 2, TimeUnit.MILLISECONDS);
+                for (int wakeUps = 0; wakeUps <= i % 5; wakeUps++) {
+                    loop.schedule(() -> {}, 5L * i, TimeUnit.MICROSECONDS).syncUninterruptibly();
+                }
+            }
+            ended += loop.isTerminated() ? 1 : 0;
+        }
+        return ended;
+    }
+}
