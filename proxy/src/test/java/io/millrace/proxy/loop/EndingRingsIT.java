@@ -9,15 +9,18 @@ import io.netty.channel.uring.IoUring;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Loops of io_uring that end while a timer is set. Where the kernel writes into freed memory, the C library aborts the process of this test. */
-@Timeout(60)
+@Tag("lab")
+@Timeout(120)
 final class EndingRingsIT {
     private static final int THREADS = 6;
-    private static final int LOOPS_EACH = 60;
+    private static final int LOOPS_EACH = 300;
 
     @Test
     void leaveTheHeapWhole() throws Exception {
@@ -40,7 +43,9 @@ final class EndingRingsIT {
                 loop = side.loop();
                 loop.scheduleAtFixedRate(() -> {}, 1 + i % 3, 2, TimeUnit.MILLISECONDS);
                 for (int wakeUps = 0; wakeUps <= i % 5; wakeUps++) {
-                    loop.schedule(() -> {}, 5L * i, TimeUnit.MICROSECONDS).syncUninterruptibly();
+                    loop.submit(() -> {}).syncUninterruptibly();
+                    // Waits for nothing: it spreads the ends over all that a loop may be at.
+                    LockSupport.parkNanos(1_000L * i);
                 }
             }
             ended += loop.isTerminated() ? 1 : 0;
