@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.proxy.loop.PollRounds;
+import io.millrace.proxy.loop.SystemCall;
 import io.millrace.proxy.loop.Transport;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.loop.Workers;
@@ -289,6 +290,8 @@ class SpliceIT {
     /** The number is the next one to be given away, to any thread: what is read from it then is another connection's. */
     @Test
     void aSourceThatIsClosedWhenAllHasMovedIsNotReadAgain() throws Exception {
+        // The thread that the first pipe starts opens files, one of which could get the number.
+        SystemCall.awaitReady();
         begin();
         int number = ((EpollSocket) left.end.socket).descriptor().intValue();
         Successor[] next = {null};
