@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.demo.DemoConfig;
 import io.millrace.proxy.demo.DemoPorts;
 import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.testing.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ final class DemoIT {
     private Path folder;
 
     private final StringWriter err = new StringWriter();
+    private final HttpClient client = HttpClient.newHttpClient();
     private Path file;
     private DemoPorts ports;
 
@@ -42,7 +44,9 @@ final class DemoIT {
         try (MillraceProcess demo = new MillraceProcess(arguments(ports))) {
             demo.awaitLine(line -> line.contains("Node listener web"));
             assertThat(file).hasContent(DemoConfig.text(ports));
-            assertThat(get("/hello")).startsWith("zone-a-web-").contains("answers GET /hello");
+            assertThat(get("/hello")).contains("answers GET /hello");
+            // The zone whose probes happen to be answered first serves until the other one has answered too.
+            Await.until("the primary zone serves", () -> get("/hello").startsWith("zone-a-web-"));
 
             Files.writeString(file, DemoConfig.text(ports).replace("/only-zone-b", "/hello"));
             demo.signal("HUP");
@@ -102,9 +106,9 @@ final class DemoIT {
         };
     }
 
-    private String get(String path) throws Exception {
+    private String get(String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.http() + path))
                 .build();
-        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+        return client.sendAsync(request, BodyHandlers.ofString()).join().body();
     }
 }
