@@ -177,12 +177,6 @@ final class NodeMeters {
                 tags,
                 table,
                 SessionTable::evictions);
-        meters.counter(
-                "millrace.sessions.unseen",
-                "Look-ups in vain, since the thread that writes the table stood still in the middle of that",
-                tags,
-                table,
-                SessionTable::unseen);
     }
 
     private void addCertificates(Registration meters) {

@@ -18,18 +18,11 @@ public final class SessionReader {
         this.ages = new Ages(table.shape());
     }
 
-    /**
-     * The endpoint a key is assigned to at {@code nowNanos}, 0 when there is no session that counts, or none can be seen now since the
-     * thread that writes was stopped in the middle of that (counted by the table).
-     */
+    /** The endpoint a key is assigned to at {@code nowNanos}, 0 when there is no session that counts. */
     public long endpoint(long hi, long lo, long nowNanos) {
         follow();
         long hash = table.hash(hi, lo);
-        Shard.Found found = table.shard(hash).find(hash, hi, lo, slot);
-        if (found != Shard.Found.YES) {
-            if (found == Shard.Found.UNKNOWN) {
-                table.onUnseen();
-            }
+        if (!table.shard(hash).find(hash, hi, lo, slot)) {
             return 0;
         }
         long meta = slot[Shard.META];

@@ -4,7 +4,6 @@ import io.millrace.sessionsync.clock.HybridClock;
 import io.millrace.sessionsync.key.KeyKind;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The sessions of one kind, of this node and of the others: key, endpoint, version of the assignment, when last seen.
@@ -51,7 +50,6 @@ public final class SessionTable {
     private final Shard[] shards;
     private final int shardBits;
     private final boolean wide;
-    private final LongAdder unseen = new LongAdder();
     private volatile SessionTable successor;
     private long size;
     private int fullestShard;
@@ -270,15 +268,6 @@ public final class SessionTable {
     /** How many entries had to leave before their time because the table was full. */
     public long evictions() {
         return evictions;
-    }
-
-    /** How often a reader could not see whether there is a session. Any thread. */
-    public long unseen() {
-        return unseen.sum();
-    }
-
-    void onUnseen() {
-        unseen.increment();
     }
 
     /** How often a bucket held more than can be sent at once. */

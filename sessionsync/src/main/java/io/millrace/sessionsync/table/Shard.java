@@ -23,8 +23,9 @@ final class Shard {
      * full, when a key would stand far from its home, up to the size it has when the table is full. All others have as many in the
      * end, and so grow at once to what one has had.
      *
-     * Readers take no lock. The writer makes the stamp odd, writes, makes it even; a reader whose stamp was odd or has
-     * changed tries again, for some microseconds. A larger array is filled aside and put in its place in one step.
+     * Readers take no lock. The writer changes one slot at a time: it copies the slot aside, makes the stamp odd, writes, makes it even.
+     * While the stamp is odd readers take the copy for that slot, so every key can be found wherever the writer stands still. A reader
+     * tries again only when the stamp has changed meanwhile. A larger array is filled aside and put in its place in one step.
      */
     static final int LO = 0;
     static final int VERSION = 1;
@@ -32,14 +33,7 @@ final class Shard {
     static final int META = 3;
     static final int HI = 4;
 
-    /** What a reader learned of a key. */
-    enum Found {
-        YES,
-        NO,
-        /** The writer was in the middle of something, and stays there. */
-        UNKNOWN
-    }
-
+    private static final int NO_SLOT = -1;
     private static final int FEWEST_SLOTS = 16;
     private static final double FULL = 0.78;
     private static final double GROWTH = 1.3;
@@ -47,8 +41,6 @@ final class Shard {
     /* At 78 % one key in a million stands so far off where keys come in any order. */
     private static final int FAR = 192;
     private static final double FULL_TABLE = 0.7;
-    /* A write takes less than one. */
-    private static final int MOST_TRIES = 256;
     private static final VarHandle STAMP;
 
     static {
@@ -62,8 +54,9 @@ final class Shard {
     private final int stride;
     private final int shardBits;
     private final long roomy;
+    private final long[] aside = new long[HI + 1];
+    private int asideSlot;
 
-    @SuppressWarnings("unused") // through STAMP
     private int stamp;
 
     private long[] slots;
@@ -112,30 +105,26 @@ final class Shard {
         return slot(slots, capacity, hash, hi, lo);
     }
 
-    /** Copies the slot of a key for a reader. Any thread. */
-    Found find(long hash, long hi, long lo, long[] into) {
-        for (int tries = 0; tries < MOST_TRIES; tries++) {
+    /** Copies the slot of a key for a reader; whether there is one. Any thread. */
+    boolean find(long hash, long hi, long lo, long[] into) {
+        while (true) {
             int before = (int) STAMP.getAcquire(this);
-            if ((before & 1) == 0) {
-                boolean found = copy(hash, hi, lo, into);
-                VarHandle.loadLoadFence();
-                if ((int) STAMP.getOpaque(this) == before) {
-                    return found ? Found.YES : Found.NO;
-                }
+            boolean found = copy(hash, hi, lo, (before & 1) == 0 ? NO_SLOT : asideSlot, into);
+            VarHandle.loadLoadFence();
+            if ((int) STAMP.getOpaque(this) == before) {
+                return found;
             }
-            Thread.onSpinWait();
         }
-        return Found.UNKNOWN;
     }
 
     /** Writes what belongs to the key in a slot that {@link #slot} told. */
     void set(int slot, long version, long endpoint, long meta) {
         int at = slot * stride;
-        int before = begin();
+        begin(slot);
         slots[at + VERSION] = version;
         slots[at + ENDPOINT] = endpoint;
         slots[at + META] = meta;
-        end(before);
+        end();
     }
 
     /** Writes what changes most often, which no reader can see half of. */
@@ -164,43 +153,51 @@ final class Shard {
 
     /** Removes what is in a slot; what stands behind moves up, perhaps into this very slot. */
     void remove(int slot) {
-        int before = begin();
         int hole = slot;
         for (int at = next(slot); !empty(at); at = next(at)) {
             int home = home(hash(get(at, HI), get(at, LO), stride == 5));
             if (distance(home, at) >= distance(hole, at)) {
+                begin(hole);
                 System.arraycopy(slots, at * stride, slots, hole * stride, stride);
+                end();
                 hole = at;
             }
         }
+        begin(hole);
         slots[hole * stride + ENDPOINT] = 0;
-        end(before);
+        end();
         size--;
     }
 
-    private boolean copy(long hash, long hi, long lo, long[] into) {
+    /* A reader beside a writer that goes on could probe all of the array; its stamp has changed then. */
+    private boolean copy(long hash, long hi, long lo, int changing, long[] into) {
         long[] array = slots;
-        int at = slot(array, array.length / stride, hash, hi, lo) * stride;
-        if (at < 0) {
-            return false;
-        }
-        into[VERSION] = array[at + VERSION];
-        into[ENDPOINT] = array[at + ENDPOINT];
-        into[META] = array[at + META];
-        return into[ENDPOINT] != 0;
-    }
-
-    /* A reader that meets a half-written array could probe all of it; it then has no slot, and its stamp has changed. */
-    private int slot(long[] array, int count, long hash, long hi, long lo) {
+        int count = array.length / stride;
         int slot = home(hash, count);
         for (int probes = 0; probes < count; probes++) {
-            int at = slot * stride;
-            if (array[at + ENDPOINT] == 0 || array[at + LO] == lo && (stride == 4 || array[at + HI] == hi)) {
-                return slot;
+            long[] from = slot == changing ? aside : array;
+            int at = slot == changing ? 0 : slot * stride;
+            if (endsSearch(from, at, hi, lo)) {
+                into[VERSION] = from[at + VERSION];
+                into[ENDPOINT] = from[at + ENDPOINT];
+                into[META] = from[at + META];
+                return into[ENDPOINT] != 0;
             }
             slot = slot + 1 == count ? 0 : slot + 1;
         }
-        return -1;
+        return false;
+    }
+
+    private int slot(long[] array, int count, long hash, long hi, long lo) {
+        int slot = home(hash, count);
+        while (!endsSearch(array, slot * stride, hi, lo)) {
+            slot = slot + 1 == count ? 0 : slot + 1;
+        }
+        return slot;
+    }
+
+    private boolean endsSearch(long[] array, int at, long hi, long lo) {
+        return array[at + ENDPOINT] == 0 || array[at + LO] == lo && (stride == 4 || array[at + HI] == hi);
     }
 
     private int home(long hash, int count) {
@@ -223,21 +220,25 @@ final class Shard {
                 System.arraycopy(slots, slot * stride, next, to * stride, stride);
             }
         }
-        int before = begin();
+        // A reader that meets the new array either sees all that is in it, or another stamp.
+        advanceStamp(2);
         slots = next;
         capacity = larger;
-        end(before);
     }
 
-    /** Readers try again until {@link #end} is called with the result. */
-    int begin() {
-        int before = (int) STAMP.getOpaque(this);
-        STAMP.setOpaque(this, before + 1);
+    /** Until {@link #end} readers see a slot as it is now. */
+    void begin(int slot) {
+        System.arraycopy(slots, slot * stride, aside, 0, stride);
+        asideSlot = slot;
+        advanceStamp(1);
+    }
+
+    void end() {
+        advanceStamp(1);
+    }
+
+    private void advanceStamp(int steps) {
+        STAMP.setRelease(this, stamp + steps);
         VarHandle.storeStoreFence();
-        return before;
-    }
-
-    void end(int before) {
-        STAMP.setRelease(this, before + 2);
     }
 }
