@@ -98,6 +98,7 @@ class HealthIT {
     @Test
     void metersSayHowEndpointsAndPoolsStand() throws Exception {
         try (TestNode node = TestNode.start(text(QUICK_CHECK, QUICK_RETURN))) {
+            awaitHealth(node, 0, Health.UP);
             awaitHealth(node, 1, Health.UP);
             primary.refuse();
             awaitHealth(node, 0, Health.DOWN);

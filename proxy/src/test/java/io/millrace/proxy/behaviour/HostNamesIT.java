@@ -2,6 +2,7 @@ package io.millrace.proxy.behaviour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -57,6 +58,7 @@ class HostNamesIT {
     void sharesTrafficAmongAllAddressesOfAName() throws Exception {
         names.knows(NAME, "127.0.0.1", "127.0.0.2");
         try (TestNode node = TestNode.start(config(named()))) {
+            new Watched(node).awaitHealth(Health.UP, Health.UP);
             assertThat(answers(node)).containsExactlyInAnyOrder("one", "two");
         }
     }

@@ -2,6 +2,7 @@ package io.millrace.proxy.behaviour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
@@ -170,6 +171,7 @@ class Http2UpstreamEndsIT {
                 "http2: { max-connections: 1 }",
                 "health-check: { type: tcp, interval: 100ms, timeout: 200ms, fast-interval: 50ms, fall: 2 }");
         node = TestNode.start(1, Setup.http(List.of(), pool, backend.address(), other.address()));
+        new Watched(node).awaitHealth(Health.UP, Health.UP);
         List<RawClient> clients = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             clients.add(node.connect().send(post("/" + i)));

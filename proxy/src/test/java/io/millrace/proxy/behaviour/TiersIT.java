@@ -296,7 +296,9 @@ class TiersIT {
             a1.refuse();
             a2.refuse();
             watched.awaitHealth(Health.DOWN, Health.DOWN);
-            watched.awaitMember(1, member -> member.healthForNanos() > TimeUnit.MILLISECONDS.toNanos(3_100));
+            for (int index = 0; index < 2; index++) {
+                watched.awaitMember(index, member -> member.healthForNanos() > TimeUnit.MILLISECONDS.toNanos(3_100));
+            }
             a1.comeBack();
             a2.comeBack();
             watched.awaitShares(10, 90);

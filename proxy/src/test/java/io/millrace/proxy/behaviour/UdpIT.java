@@ -1,6 +1,7 @@
 package io.millrace.proxy.behaviour;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.millrace.proxy.loop.Transport;
 import io.millrace.proxy.testing.Await;
@@ -330,8 +331,10 @@ class UdpIT {
             sender.receive(packet);
             Await.until("a session", () -> millrace.meter("millrace.sessions") == 1);
             Await.until("its end, since the flow might be forged", () -> millrace.meter("millrace.sessions") == 0);
-            sender.send(packet);
-            Await.until("a session again", () -> millrace.meter("millrace.sessions") == 1);
+            Await.until("a session again", () -> {
+                assertThatNoException().isThrownBy(() -> sender.send(packet));
+                return millrace.meter("millrace.sessions") == 1;
+            });
         }
     }
 

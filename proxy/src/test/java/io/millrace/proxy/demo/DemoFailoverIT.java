@@ -3,7 +3,7 @@ package io.millrace.proxy.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.Availability;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
@@ -44,7 +44,8 @@ class DemoFailoverIT {
                 "all servers probed, and all traffic in the primary zone",
                 () -> node.health().pools().stream()
                         .allMatch(pool -> pool.selection().share(0) == 1
-                                && pool.members().stream().allMatch(member -> member.health() == Health.UP)));
+                                && pool.members().stream()
+                                        .allMatch(member -> member.availability() == Availability.AVAILABLE)));
     }
 
     /** The times alone are others: the user's are made for watching. */

@@ -1,6 +1,6 @@
 package io.millrace.proxy.drill;
 
-import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.TestNode;
@@ -29,7 +29,7 @@ final class Steps {
 
     private static boolean started(PoolStatus pool) {
         return pool.selection().share(0) == 1
-                && pool.members().stream().allMatch(member -> member.health() == Health.UP);
+                && pool.members().stream().allMatch(member -> member.availability() == Availability.AVAILABLE);
     }
 
     static void pass(Duration time) {
