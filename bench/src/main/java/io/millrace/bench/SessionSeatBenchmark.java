@@ -52,7 +52,7 @@ public class SessionSeatBenchmark {
                 pools: [ { name: p, affinity: { table: { on: source } }, zones: [ { name: z, endpoints: [ "10.0.0.1:80" ] } ] } ]
                 """);
         List<PoolConfig> pools = valid.config().pools();
-        replica = new Replica(Settings.alone(new Member("node", 1)), (to, lane, frame) -> false, any -> {});
+        replica = Replica.alone(Settings.alone(new Member("node", 1)));
         replica.onMembers(List.of(), nowNanos);
         replica.tables(PoolTables.shapes(pools), nowNanos, NOON);
         PoolTables tables = new PoolTables(replica, 1, new HashSecret(1, 2), () -> nowNanos);

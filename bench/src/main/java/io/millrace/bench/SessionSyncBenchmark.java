@@ -7,6 +7,7 @@ import io.millrace.sessionsync.key.KeyedHash;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.publish.Publisher;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.SessionReader;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.table.TableShape;
@@ -55,8 +56,8 @@ public class SessionSyncBenchmark implements FrameHandler, Publisher.Drain {
     private final HybridClock clock = new HybridClock();
     private final KeyedHash keyed = new KeyedHash(1, 2);
     private final Publisher publisher = new Publisher(1 << 14);
-    private final FrameWriter writer = new FrameWriter();
-    private final FrameReader reader = new FrameReader();
+    private final FrameWriter writer = new FrameWriter(Pace.UNBROKEN);
+    private final FrameReader reader = new FrameReader(Pace.UNBROKEN);
     private final Entries batch = new Entries();
     private SessionTable table;
     private SessionReader lookUps;

@@ -1,7 +1,6 @@
 package io.millrace.sessionsync;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
@@ -57,13 +56,12 @@ class ArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "io.millrace.sessionsync..");
 
-    /** All that is asked of a thread is the hint that a reader tries again at once. */
     @ArchTest
     static final ArchRule startsNoThreads = noClasses()
             .that()
             .resideOutsideOfPackage(ENGINE)
             .should()
-            .accessTargetWhere(target(owner(assignableTo(Thread.class))).and(not(target(name("onSpinWait")))))
+            .accessTargetWhere(target(owner(assignableTo(Thread.class))))
             .orShould()
             .dependOnClassesThat()
             .areAssignableTo(java.util.concurrent.ExecutorService.class);

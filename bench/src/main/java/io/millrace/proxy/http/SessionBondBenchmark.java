@@ -84,7 +84,7 @@ public class SessionBondBenchmark {
 
     private void fill() {
         List<PoolConfig> configs = configs();
-        Replica replica = new Replica(Settings.alone(new Member("node", 1)), (to, lane, frame) -> false, any -> {});
+        Replica replica = Replica.alone(Settings.alone(new Member("node", 1)));
         PoolTables tables = new PoolTables(replica, 1, new HashSecret(1, 2), () -> nowNanos);
         replica.onMembers(List.of(), nowNanos);
         replica.tables(PoolTables.shapes(configs), nowNanos, NOON_MILLIS);

@@ -27,8 +27,7 @@ class PoolTablesTest {
     private static final String BY_SOURCE = "affinity: { table: { on: source, idle: 10m } },";
     private static final long NOON = 1_800_000_000_000L;
 
-    private final Replica replica =
-            new Replica(Settings.alone(new Member("node", 1)), (to, lane, frame) -> false, control -> {});
+    private final Replica replica = Replica.alone(Settings.alone(new Member("node", 1)));
     private final PoolTables tables = new PoolTables(replica, 2, new HashSecret(1, 2), () -> this.nowNanos);
     private long nowNanos = Duration.ofDays(1).toNanos();
     private SessionSeat one;

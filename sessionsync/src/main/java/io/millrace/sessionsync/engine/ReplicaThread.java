@@ -35,9 +35,6 @@ public final class ReplicaThread implements AutoCloseable {
     private static final long LAST_WORDS_MILLIS = 500;
     private static final long MOST_SECONDS = 30;
 
-    /* So many frames at most between two turns, so that a flood does not keep this node from telling its own. */
-    private static final int MOST_FRAMES = 64;
-
     private final Replica replica;
     private final Mailbox mailbox;
     private final EngineCounters counters;
@@ -63,7 +60,7 @@ public final class ReplicaThread implements AutoCloseable {
         EngineCounters counters = new EngineCounters();
         Mailbox mailbox = new Mailbox(counters);
         mailbox.putView(List.of());
-        Replica replica = new Replica(settings, (to, lane, frame) -> false, control -> {});
+        Replica replica = Replica.alone(settings);
         return new ReplicaThread(replica, mailbox, counters, System::currentTimeMillis).start();
     }
 
@@ -146,13 +143,12 @@ public final class ReplicaThread implements AutoCloseable {
         sayLastWords();
     }
 
+    /* No longer than until the next turn is due, so that a flood does not keep this node from telling its own. */
     private void takeFrames(long untilNanos) {
         try {
-            for (int i = 0; i < MOST_FRAMES; i++) {
-                if (!mailbox.take(replica, untilNanos - System.nanoTime(), wallMillis)) {
-                    return;
-                }
-            }
+            do {
+                mailbox.take(replica, untilNanos - System.nanoTime(), wallMillis);
+            } while (untilNanos - System.nanoTime() > 0);
         } catch (InterruptedException hurried) {
             closing = true;
         } catch (RuntimeException e) {

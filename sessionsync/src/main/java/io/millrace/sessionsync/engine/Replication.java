@@ -37,7 +37,7 @@ public final class Replication implements AutoCloseable {
             throws EngineException {
         this.settings = settings;
         this.cluster = new JGroupsCluster(settings, Set.of(), mailbox, counters);
-        Replica replica = new Replica(replication, cluster, onControl);
+        Replica replica = new Replica(replication, cluster, onControl, new YieldingPace());
         this.thread = new ReplicaThread(replica, mailbox, counters, wallMillis);
         this.companion = new Companion(
                 cluster,

@@ -2,6 +2,7 @@ package io.millrace.sessionsync.replicate;
 
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.wire.FrameReader;
 import java.util.function.BooleanSupplier;
@@ -20,15 +21,17 @@ final class Donor {
 
     private final Store store;
     private final Post post;
+    private final Pace pace;
     private final BooleanSupplier whole;
     private final Entries entries = new Entries();
     private final long[] sums = new long[FrameReader.MAXIMUM_SUMS];
     private final long[] tables = new long[FrameReader.MAXIMUM_TABLES];
 
     /** @param whole whether this node lacks nothing that another one has, as far as it knows */
-    Donor(Store store, Post post, BooleanSupplier whole) {
+    Donor(Store store, Post post, Pace pace, BooleanSupplier whole) {
         this.store = store;
         this.post = post;
+        this.pace = pace;
         this.whole = whole;
     }
 
@@ -83,6 +86,9 @@ final class Donor {
         for (int leaf = fromLeaf; leaf < toLeaf && part < MOST_PARTS; leaf++) {
             int before = entries.size();
             table.copyLeaf(leaf, entries, store.nowNanos());
+            if (entries.size() / Pace.TABLE_STEP > before / Pace.TABLE_STEP) {
+                pace.giveWay();
+            }
             if (entries.full() && before > 0) {
                 entries.shortenTo(before);
                 part += send(from, request, part, false, table);

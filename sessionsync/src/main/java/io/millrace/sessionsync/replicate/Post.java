@@ -4,6 +4,7 @@ import io.millrace.sessionsync.cluster.Cluster;
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.key.Mix;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.wire.FrameWriter;
 
 /** The frames this node sends. */
@@ -11,13 +12,14 @@ final class Post {
 
     private final Cluster cluster;
     private final long incarnation;
-    private final FrameWriter writer = new FrameWriter();
+    private final FrameWriter writer;
     private boolean ready;
     private long refused;
 
-    Post(Cluster cluster, long incarnation) {
+    Post(Cluster cluster, long incarnation, Pace pace) {
         this.cluster = cluster;
         this.incarnation = incarnation;
+        this.writer = new FrameWriter(pace);
     }
 
     /** Where the ids of requests to a peer begin: elsewhere in each life of either, so that late answers concern nobody. */

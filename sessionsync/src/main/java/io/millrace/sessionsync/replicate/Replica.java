@@ -6,6 +6,7 @@ import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.publish.Publisher;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.table.TableShape;
 import io.millrace.sessionsync.wire.FrameReader;
@@ -43,7 +44,7 @@ public final class Replica implements ClusterListener {
     private final Streams streams;
     private final Comparison comparison;
     private final Joining joining;
-    private final FrameReader reader = new FrameReader();
+    private final FrameReader reader;
     private final Dispatch dispatch;
     private final Random random;
     private final List<Publisher> publishers = new CopyOnWriteArrayList<>();
@@ -59,18 +60,34 @@ public final class Replica implements ClusterListener {
     private boolean started;
     private volatile ReplicaState state;
 
-    /** A node that has not been told of the cluster yet; {@code onControl} is told of every control record that is new. */
-    public Replica(Settings settings, Cluster cluster, Consumer<ControlRecord> onControl) {
+    /**
+     * A node that has not been told of the cluster yet.
+     *
+     * @param onControl is told of every control record that is new
+     * @param onceReady the pace of work for peers from when the node is ready; until then it has no clients to give way to
+     */
+    public Replica(Settings settings, Cluster cluster, Consumer<ControlRecord> onControl, Pace onceReady) {
+        Pace pace = () -> {
+            if (state.ready()) {
+                onceReady.giveWay();
+            }
+        };
         this.settings = settings;
         this.random = new Random(settings.seed());
-        this.store = new Store(settings, onControl);
-        this.post = new Post(cluster, settings.self().incarnation());
-        this.streams = new Streams(store, post);
+        this.store = new Store(settings, onControl, pace);
+        this.reader = new FrameReader(pace);
+        this.post = new Post(cluster, settings.self().incarnation(), pace);
+        this.streams = new Streams(store, post, pace);
         this.comparison = new Comparison(store, post, Mix.of(settings.self().incarnation()));
         this.joining = new Joining(settings, store, random);
-        this.dispatch =
-                new Dispatch(settings.self().incarnation(), store, new Donor(store, post, this::whole), comparison);
+        this.dispatch = new Dispatch(
+                settings.self().incarnation(), store, new Donor(store, post, pace, this::whole), comparison);
         this.state = observed();
+    }
+
+    /** A node that has nobody to tell. */
+    public static Replica alone(Settings settings) {
+        return new Replica(settings, (to, lane, frame) -> false, control -> {}, Pace.UNBROKEN);
     }
 
     /** A ring for one more event loop, of so many sessions, a power of two. */

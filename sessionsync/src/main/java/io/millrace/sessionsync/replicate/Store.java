@@ -7,6 +7,7 @@ import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.publish.Publisher;
 import io.millrace.sessionsync.table.Change;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.table.TableShape;
 import io.millrace.sessionsync.table.Voids;
@@ -23,6 +24,7 @@ final class Store implements Publisher.Drain {
 
     private final Voids voids = new Voids();
     private final HybridClock clock = new HybridClock();
+    private final Pace pace;
     private final int origin;
     private final ControlMap control;
     private final ChangeLog[] logs;
@@ -36,7 +38,8 @@ final class Store implements Publisher.Drain {
     private long ahead;
     private long lacked;
 
-    Store(Settings settings, Consumer<ControlRecord> onControl) {
+    Store(Settings settings, Consumer<ControlRecord> onControl, Pace pace) {
+        this.pace = pace;
         origin = Mix.origin(settings.self().name());
         control = new ControlMap(voids, clock, origin, onControl);
         logs = new ChangeLog[] {new ChangeLog(CONTROL_CHANGES), new ChangeLog(settings.logChanges())};
@@ -202,6 +205,7 @@ final class Store implements Publisher.Drain {
             refused += change == Change.REFUSED ? 1 : 0;
             ahead += change == Change.AHEAD ? 1 : 0;
             lacked += lacking(change) ? 1 : 0;
+            pace.onEntry(i, Pace.TABLE_STEP);
         }
         merged += entries.size();
     }

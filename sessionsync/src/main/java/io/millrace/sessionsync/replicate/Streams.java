@@ -3,6 +3,7 @@ package io.millrace.sessionsync.replicate;
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.wire.FrameWriter;
 import java.util.HashMap;
@@ -27,14 +28,16 @@ final class Streams {
 
     private final Store store;
     private final Post post;
+    private final Pace pace;
     private final Entries entries = new Entries();
     private final Map<Part, byte[]> made = new HashMap<>();
     private Owners owners = new Owners(List.of(), Owners.ALL);
     private long overruns;
 
-    Streams(Store store, Post post) {
+    Streams(Store store, Post post, Pace pace) {
         this.store = store;
         this.post = post;
+        this.pace = pace;
     }
 
     /** Who holds which sessions from now on. */
@@ -131,6 +134,7 @@ final class Streams {
             long lo = log.lo(at);
             if (log.subject(at) == table.shape().name() && owners.holds(part.audience(), table.hash(hi, lo))) {
                 table.copy(hi, lo, entries, store.nowNanos());
+                pace.onEntry((int) (at - part.from()), Pace.TABLE_STEP);
             }
         }
         frame.entries(table.shape().name(), table.shape().kind(), entries);

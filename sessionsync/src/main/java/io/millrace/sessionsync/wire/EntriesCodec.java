@@ -3,6 +3,7 @@ package io.millrace.sessionsync.wire;
 import io.millrace.sessionsync.clock.HybridClock;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import java.util.Arrays;
 
 /**
@@ -34,11 +35,19 @@ final class EntriesCodec {
     private static final int INDEX_BITS = 12;
     private static final int MOST_AGE = 127;
 
+    /** So many entries take as long here as a step in a table. */
+    private static final int STEP = 4 * Pace.TABLE_STEP;
+
+    private final Pace pace;
     private final Aliases endpoints = new Aliases();
     private final Aliases origins = new Aliases();
     private final long[] order = new long[Entries.CAPACITY];
     private final long[] endpointNames = new long[Entries.CAPACITY];
     private final long[] originNames = new long[Entries.CAPACITY];
+
+    EntriesCodec(Pace pace) {
+        this.pace = pace;
+    }
 
     void write(Output out, long table, KeyKind kind, Entries entries) {
         long base = Long.MAX_VALUE;
@@ -64,6 +73,7 @@ final class EntriesCodec {
             int index = (int) order[i] & (1 << INDEX_BITS) - 1;
             before = key(out, kind, entries, index, before);
             rest(out, entries, index, base);
+            pace.onEntry(i, STEP);
         }
     }
 
@@ -89,6 +99,7 @@ final class EntriesCodec {
                 in.fail();
             }
             rest(in, into, hi, key, base, endpointCount, originCount);
+            pace.onEntry(i, STEP);
         }
         return table;
     }

@@ -2,6 +2,7 @@ package io.millrace.sessionsync.wire;
 
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 
 /**
  * Frames being read.
@@ -21,11 +22,16 @@ public final class FrameReader {
     public static final int MAXIMUM_TABLES = 1 << 11;
 
     private final Input in = new Input();
-    private final EntriesCodec codec = new EntriesCodec();
+    private final EntriesCodec codec;
     private final Entries entries = new Entries();
     private final long[] numbers = new long[MAXIMUM_TABLES];
     private final long[] tables = new long[MAXIMUM_TABLES];
     private long skipped;
+
+    /** One that reads long records of entries at this pace. */
+    public FrameReader(Pace pace) {
+        this.codec = new EntriesCodec(pace);
+    }
 
     /** Tells a handler what a frame says. */
     public Refusal read(byte[] bytes, int from, int length, FrameHandler to) {

@@ -3,6 +3,7 @@ package io.millrace.sessionsync.wire;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 
 /**
  * Frames being written: {@link #begin}, records, {@link #end}.
@@ -18,8 +19,13 @@ public final class FrameWriter {
     private static final int HEADER_BYTES = 9;
 
     private final Output out = new Output();
-    private final EntriesCodec codec = new EntriesCodec();
+    private final EntriesCodec codec;
     private int body;
+
+    /** One that writes long records of entries at this pace. */
+    public FrameWriter(Pace pace) {
+        this.codec = new EntriesCodec(pace);
+    }
 
     /** Begins a frame of this node's {@code incarnation}; {@code ready} when it has all sessions. */
     public FrameWriter begin(long incarnation, boolean ready) {

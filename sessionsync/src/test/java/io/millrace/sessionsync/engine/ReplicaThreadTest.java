@@ -13,6 +13,7 @@ import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.replicate.Replica;
 import io.millrace.sessionsync.replicate.Settings;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.TableShape;
 import io.millrace.sessionsync.wire.FrameWriter;
 import java.util.List;
@@ -51,7 +52,7 @@ class ReplicaThreadTest {
         Entries entries = new Entries();
         entries.add(0, 7, HybridClock.version(HybridClock.CREDIBLE_LEAD_MILLIS + 2), 99);
         entries.describe(1, false, false, 0, 0);
-        byte[] frame = new FrameWriter()
+        byte[] frame = new FrameWriter(Pace.UNBROKEN)
                 .begin(peer.incarnation(), true)
                 .range(1, 1, 2)
                 .entries(1, KeyKind.IPV4, entries)
@@ -59,7 +60,7 @@ class ReplicaThreadTest {
         mailbox.putView(List.of(peer));
         mailbox.putFrame(peer, frame, 0, frame.length);
         Settings settings = Settings.of(new Member("node", 1), List.of(ONE));
-        Replica replica = new Replica(settings, (to, lane, bytes) -> false, record -> {});
+        Replica replica = Replica.alone(settings);
         try (ReplicaThread thread = new ReplicaThread(replica, mailbox, counters, () -> 1).start()) {
             Await.until(() -> !log.list.isEmpty(), thread::state);
             assertThat(log.list.get(0).getFormattedMessage())
@@ -73,7 +74,8 @@ class ReplicaThreadTest {
     @Test
     void tablesThatWereGivenUpDoNotComeLater() throws Exception {
         EngineCounters counters = new EngineCounters();
-        Replica replica = new Replica(Settings.alone(new Member("node", 1)), (to, lane, frame) -> false, this::stand);
+        Replica replica = new Replica(
+                Settings.alone(new Member("node", 1)), (to, lane, frame) -> false, this::stand, Pace.UNBROKEN);
         ReplicaThread thread = new ReplicaThread(replica, new Mailbox(counters), counters, () -> 1).start();
         try {
             thread.say(ControlRecord.DRAIN, 0, 7, 1);

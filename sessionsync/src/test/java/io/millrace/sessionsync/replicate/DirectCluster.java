@@ -26,6 +26,8 @@ final class DirectCluster {
         /* Frames it takes before they are delivered. */
         int room = Integer.MAX_VALUE;
         int waiting;
+        /* How often it gave way. */
+        int steps;
         boolean deaf;
         /* The lane of which nothing reaches it, null for none. */
         Lane unheard;
@@ -64,7 +66,8 @@ final class DirectCluster {
                 defaults.compareEveryNanos(),
                 defaults.readyWithinNanos(),
                 incarnations);
-        node.replica = new Replica(settings, (to, lane, frame) -> send(node, to, lane, frame), node.controls::add);
+        node.replica = new Replica(
+                settings, (to, lane, frame) -> send(node, to, lane, frame), node.controls::add, () -> node.steps++);
         node.publisher = node.replica.newPublisher(1 << 14);
         nodes.put(node.member, node);
         return node;

@@ -3,6 +3,7 @@ package io.millrace.sessionsync.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sessionsync.cluster.Member;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.wire.FrameReader;
 import io.millrace.sessionsync.wire.Heard;
 import java.util.ArrayDeque;
@@ -25,8 +26,9 @@ class PullerTest {
 
     private final Deque<Pull> pulls = new ArrayDeque<>();
     private final Settings settings = Settings.of(new Member("late", 1), List.of());
-    private final Post post = new Post((to, lane, frame) -> pulls.add(read(frame)), 1);
-    private final Puller puller = new Peer(new Member("donor", 2), new Store(settings, record -> {}), post).puller();
+    private final Post post = new Post((to, lane, frame) -> pulls.add(read(frame)), 1, Pace.UNBROKEN);
+    private final Puller puller =
+            new Peer(new Member("donor", 2), new Store(settings, record -> {}, Pace.UNBROKEN), post).puller();
 
     @Test
     void asksForFewBucketsOfATableAtFirstHoweverEmptyTheOneBeforeWas() {
@@ -67,7 +69,7 @@ class PullerTest {
 
     private static Pull read(byte[] frame) {
         Heard heard = new Heard();
-        new FrameReader().read(frame, 0, frame.length, heard);
+        new FrameReader(Pace.UNBROKEN).read(frame, 0, frame.length, heard);
         long[] said = Arrays.stream(heard.said.get(1).split(" "))
                 .skip(1)
                 .mapToLong(Long::parseLong)

@@ -8,6 +8,7 @@ import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.TableShape;
 import io.millrace.sessionsync.wire.FrameWriter;
 import java.util.Arrays;
@@ -530,9 +531,12 @@ class ReplicaTest {
     void refusesAndCountsFramesOfStrangersOfFormerLivesAndGarbage() {
         cluster.meet();
         cluster.turns(10);
-        byte[] frame =
-                new FrameWriter().begin(b.member.incarnation(), true).open(1, 5).end();
-        byte[] ofFormerLife = new FrameWriter().begin(55, true).open(1, 5).end();
+        byte[] frame = new FrameWriter(Pace.UNBROKEN)
+                .begin(b.member.incarnation(), true)
+                .open(1, 5)
+                .end();
+        byte[] ofFormerLife =
+                new FrameWriter(Pace.UNBROKEN).begin(55, true).open(1, 5).end();
         byte[] ofLaterVersion = frame.clone();
         ofLaterVersion[1] = 99;
         ofLaterVersion[2] = 99;
@@ -600,7 +604,7 @@ class ReplicaTest {
         Entries entries = new Entries();
         entries.add(0, 7, HybridClock.version(cluster.wallMillis()), 99);
         entries.describe(1, false, false, 0, 0);
-        FrameWriter writer = new FrameWriter();
+        FrameWriter writer = new FrameWriter(Pace.UNBROKEN);
         long incarnation = b.member.incarnation();
         bring(
                 b.member,

@@ -2,6 +2,7 @@ package io.millrace.sessionsync.replicate;
 
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.publish.Publisher;
+import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.table.SessionReader;
 import io.millrace.sessionsync.table.TableShape;
 import java.util.List;
@@ -24,7 +25,8 @@ final class SimulatedNode {
         this.index = index;
         this.member = new Member("node-" + index, incarnation);
         Settings settings = new Settings(member, tables, logChanges, 1_000_000_000L, 10_000_000_000L, incarnation);
-        this.replica = new Replica(settings, (to, lane, frame) -> in.send(this, to, frame), record -> {});
+        this.replica =
+                new Replica(settings, (to, lane, frame) -> in.send(this, to, frame), record -> {}, Pace.UNBROKEN);
         this.publisher = replica.newPublisher(1 << 10);
         this.reader = replica.tableOrNull(1).newReader();
     }

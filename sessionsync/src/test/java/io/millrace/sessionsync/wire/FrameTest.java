@@ -7,6 +7,7 @@ import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.Pace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,8 +21,8 @@ class FrameTest {
 
     private static final long NOON = 1_800_000_000_000L;
 
-    private final FrameWriter writer = new FrameWriter();
-    private final FrameReader reader = new FrameReader();
+    private final FrameWriter writer = new FrameWriter(Pace.UNBROKEN);
+    private final FrameReader reader = new FrameReader(Pace.UNBROKEN);
     private final Heard heard = new Heard();
 
     @Test
