@@ -15,7 +15,6 @@ home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 source "$home/bench/jvm.sh"
 choose_java
 build_classpath "$home"
-mvn -q -f "$home/pom.xml" -pl proxy -am -DskipTests package >&2
 MILLRACE_ARCHIVE=now "$home/bin/millrace" version
 rounds=${1:-2} seconds=${2:-3} rate=${3:-5000}
 admin=http://127.0.0.1:9792

@@ -21,15 +21,7 @@ public final class ClusterFigures {
     private static final int PROGRAM_ROUNDS = 6;
     private static final int LIVE = 50_000;
     private static final int TOLD_PER_SECOND = 1_000;
-    private static final int SERVED_PER_SECOND = 1_000;
-    private static final int SLOW_KILOBYTES_PER_SECOND = 10;
-    private static final int SERVED_SECONDS = 5;
-
-    /* Until then the compilers of all nodes are at work. */
-    private static final int FLOODS_BEFORE = 4;
-
-    /* A worker stands still for the collector, which must not wait for the core that all peers share. */
-    private static final List<String> WORKER_AND_COLLECTOR = List.of("worker", "VM Thread", "GC Thread");
+    private static final int TOLD_SECONDS = 5;
 
     /** What can be measured. */
     private enum Study {
@@ -42,6 +34,7 @@ public final class ClusterFigures {
         JOIN_10M,
         HEAL,
         TAKEOVER,
+        TAKEOVER_FLOWS,
         PEERS,
         HAPROXY
     }
@@ -88,8 +81,9 @@ public final class ClusterFigures {
             case JOIN_PROGRAM -> joinProgram();
             case JOIN_10M -> join(SessionKeys.SOURCES, 10 * MILLION, "15 s");
             case HEAL -> heal();
-            case TAKEOVER -> takeover();
-            case PEERS -> peers();
+            case TAKEOVER -> takeover("web");
+            case TAKEOVER_FLOWS -> takeover("game");
+            case PEERS -> new PeerTroubles(cluster).print();
             case HAPROXY -> SideBySide.print(cluster);
         }
     }
@@ -171,13 +165,13 @@ public final class ClusterFigures {
         List<NodeProcess> nodes = cluster.startAll(1, 2, 3);
         int client = 1;
         for (int perSecond : List.of(1, TOLD_PER_SECOND, 5 * TOLD_PER_SECOND, 20 * TOLD_PER_SECOND)) {
-            int count = perSecond * SERVED_SECONDS;
+            int count = perSecond * TOLD_SECONDS;
             long before = cluster.lan().bytesFrom(1);
             nodes.get(0).ask("tell", client, count, perSecond);
             long perPeer = (cluster.lan().bytesFrom(1) - before) / (nodes.size() - 1);
             row(
                     String.format(Locale.ROOT, "sent to each peer with %,d new sessions a second", perSecond),
-                    String.format(Locale.ROOT, "%.1f kB/s", perPeer / 1e3 / SERVED_SECONDS),
+                    String.format(Locale.ROOT, "%.1f kB/s", perPeer / 1e3 / TOLD_SECONDS),
                     "");
             client += count;
         }
@@ -256,74 +250,15 @@ public final class ClusterFigures {
         row("a partition is over: 1,000,000 differences are gone after", seconds(times), "5 s");
     }
 
-    private void takeover() throws IOException {
-        Takeover.Result result = new Takeover(cluster).killOneUnderLoad(LIVE);
-        row("clients by cookie after one of three nodes was killed", text(result.web()), "0 moved");
-        row("flows of datagrams", text(result.game()), "0 moved");
-        lost = result.web().lost() + result.game().lost();
-    }
-
-    /* Each client is a session of which the peers are told. */
-    private void peers() throws IOException {
-        Takeover takeover = new Takeover(cluster);
-        NodeProcess flooder = cluster.start(Takeover.HOSTS);
-        LabCluster.await(flooder, state -> state.members() == Takeover.HOSTS && state.ready());
-        int client = 1;
-        for (int warmUp = 0; warmUp < FLOODS_BEFORE; warmUp++) {
-            flooder.tell("flood", SERVED_SECONDS);
-            client = serve(takeover, client);
-            takeover.answered();
-            flooder.answer();
-        }
-        for (NodeProcess peer : List.of(flooder, takeover.node(2), takeover.node(3))) {
-            peer.pin("", 1);
-        }
-        takeover.clients().pin("", 0);
-        for (int round = 0; round < 2 * ROUNDS; round++) {
-            int core = round % 2;
-            takeover.node(1).pin("", core);
-            for (String threads : WORKER_AND_COLLECTOR) {
-                takeover.node(1).pin(threads, 0);
-            }
-            row("replication runs on", core == 0 ? "the worker's core" : "another core", "");
-            client = serveBesideTroubles(takeover, flooder, client);
-        }
-    }
-
-    /* The number of the next client. */
-    private int serveBesideTroubles(Takeover takeover, NodeProcess flooder, int from) {
-        int client = serve(takeover, from);
-        row("a client's answer, p99, all peers being well", text(takeover.answered()), "");
-        flooder.tell("flood", SERVED_SECONDS);
-        client = serve(takeover, client);
-        String flooded = text(takeover.answered());
-        long changes = Long.parseLong(flooder.answer()) / SERVED_SECONDS;
-        row(String.format(Locale.ROOT, "while a peer tells of %,d changes a second", changes), flooded, "the same");
-        cluster.lan().throttle(3, SLOW_KILOBYTES_PER_SECOND);
-        client = serve(takeover, client);
-        row("while a peer gets " + SLOW_KILOBYTES_PER_SECOND + " kB a second", text(takeover.answered()), "the same");
-        cluster.lan().mend();
-        takeover.node(2).freeze();
-        client = serve(takeover, client);
-        row("while a peer is frozen", text(takeover.answered()), "the same");
-        takeover.node(2).thaw();
-        client = serve(takeover, client);
-        row("while it comes back", text(takeover.answered()), "the same");
-        LabCluster.await(flooder, state -> state.members() == Takeover.HOSTS);
-        return client;
-    }
-
-    /* The number of the next client. */
-    private static int serve(Takeover takeover, int from) {
-        int count = SERVED_PER_SECOND * SERVED_SECONDS;
-        takeover.meet("web", from, count, SERVED_PER_SECOND, 1);
-        return from + count;
-    }
-
-    private static String text(Takeover.Answered answered) {
-        int lost = SERVED_PER_SECOND * SERVED_SECONDS - answered.count();
-        String time = String.format(Locale.ROOT, "%.1f ms", answered.p99Micros() / 1e3);
-        return lost == 0 ? time : time + ", " + lost + " not answered";
+    private void takeover(String kind) throws IOException {
+        Takeover.Result result = new Takeover(cluster).killOneUnderLoad(kind, LIVE);
+        row(
+                "new clients of " + kind + " in the second before one of three nodes was killed",
+                String.format(Locale.ROOT, "%,d", result.busy().lastSecond()),
+                "5,000");
+        row("all clients of " + kind + " after that", text(result.busy()), "0 moved");
+        row("those of the other listener", text(result.bystanders()), "0 moved");
+        lost = result.busy().lost() + result.bystanders().lost();
     }
 
     private static String text(Takeover.Outcome outcome) {

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  */
 final class NamedBackends {
     private static final int COUNT = 4;
-    private static final int FIRST_PORT = 9001;
+    private static final int FIRST_PORT = 1025;
 
     private interface Serving {
         void run() throws IOException;

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -166,19 +167,24 @@ final class NodeProcess implements AutoCloseable {
         frozen = false;
     }
 
-    /** From now on those of its threads whose names begin so, and those that they start, run on one core. */
-    void pin(String threadPrefix, int core) throws IOException {
+    /** From now on its threads, and those that they start, run on one core. */
+    void pin(int core) throws IOException {
+        runForEachThread("taskset", "-cp", Integer.toString(core));
+    }
+
+    /** From now on it runs only while nothing else wants its core, which the kernel takes for idle. */
+    void runLast() throws IOException {
+        runForEachThread("chrt", "--idle", "--pid", "0");
+    }
+
+    private void runForEachThread(String... command) throws IOException {
+        String[] withThread = Arrays.copyOf(command, command.length + 1);
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid() + "/task"))) {
             for (Path thread : threads) {
+                withThread[command.length] = thread.getFileName().toString();
                 try {
-                    if (Files.readString(thread.resolve("comm")).startsWith(threadPrefix)) {
-                        run(
-                                "taskset",
-                                "-cp",
-                                Integer.toString(core),
-                                thread.getFileName().toString());
-                    }
-                } catch (IOException | IllegalStateException failed) {
+                    run(withThread);
+                } catch (IllegalStateException failed) {
                     if (Files.exists(thread)) {
                         throw failed;
                     }

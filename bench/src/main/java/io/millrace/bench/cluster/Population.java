@@ -1,7 +1,6 @@
 package io.millrace.bench.cluster;
 
 import java.io.BufferedInputStream;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;
@@ -16,9 +15,10 @@ import java.util.Map;
 /**
  * Clients by number, each of which has something to be known by, whichever node it asks.
  *
- * <p>Threading: one thread. Errors: {@link IOException} when there is no answer within {@value #PATIENCE_MILLIS} ms.
+ * <p>Threading: one thread. Ownership: connections end with the process.
+ * <br>Errors: {@link IOException} when there is no answer within {@value #PATIENCE_MILLIS} ms.
  */
-interface Population extends Closeable {
+interface Population {
     int PATIENCE_MILLIS = 2_000;
 
     /** What a client is answered through a node: the name of a backend. */
@@ -90,38 +90,25 @@ interface Population extends Closeable {
             }
             return line.toString();
         }
-
-        @Override
-        public void close() throws IOException {
-            for (Socket socket : sockets.values()) {
-                socket.close();
-            }
-        }
     }
 
-    /** Those of a game: each has a port of its own, from which it sends datagrams. */
+    /** Those of a game: each has a port of its own, from which it sends datagrams. It is open only while the client asks, since they are more than descriptors. */
     final class Game implements Population {
         static final int PORT = 5000;
 
-        private final Map<Integer, DatagramSocket> sockets = new HashMap<>();
+        /** Above the backends' ports, which leaves room for 63,000 clients. */
+        private static final int FIRST_CLIENT_PORT = 2_000;
+
         private final DatagramPacket answer = new DatagramPacket(new byte[64], 64);
 
         @Override
         public String ask(int client, InetAddress node) throws IOException {
-            DatagramSocket socket = sockets.get(client);
-            if (socket == null) {
-                socket = new DatagramSocket();
+            try (DatagramSocket socket = new DatagramSocket(FIRST_CLIENT_PORT + client)) {
                 socket.setSoTimeout(PATIENCE_MILLIS);
-                sockets.put(client, socket);
+                socket.send(new DatagramPacket(new byte[1], 1, node, PORT));
+                socket.receive(answer);
             }
-            socket.send(new DatagramPacket(new byte[1], 1, node, PORT));
-            socket.receive(answer);
             return new String(answer.getData(), 0, answer.getLength(), StandardCharsets.US_ASCII);
-        }
-
-        @Override
-        public void close() {
-            sockets.values().forEach(DatagramSocket::close);
         }
     }
 }

@@ -19,14 +19,16 @@ final class Takeover {
     static final int FAILED = 2;
     static final int YOUNG_KEPT = 3;
     static final int YOUNG_MOVED = 4;
-    static final int FIELDS = 5;
+    static final int LAST_SECOND = 5;
+    static final int FIELDS = 6;
 
     private static final int NODES = 3;
     static final int HOSTS = NODES + 1;
-    static final int FLOWS = 3_000;
+    static final int BYSTANDERS = 3_000;
 
     private static final int NEW_PER_SECOND = 5_000;
-    private static final int NEW_SECONDS = 3;
+    private static final int NEW_SECONDS = 2;
+    private static final long KILL_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     /** How many clients were answered, and the 99th percentile of the time from when each was due until then. */
     record Answered(int count, long p99Micros) {
@@ -36,8 +38,8 @@ final class Takeover {
         }
     }
 
-    /** How many clients came to the backend that they had, how many did not, and of those with young sessions. */
-    record Outcome(int kept, int moved, int failed, int youngKept, int youngMoved) {
+    /** How many clients came to the backend that they had, how many did not, and of those with young sessions; how many were new in the second before the kill. */
+    record Outcome(int kept, int moved, int failed, int youngKept, int youngMoved, int lastSecond) {
         private static Outcome of(String text) {
             String[] fields = text.split(" ");
             return new Outcome(
@@ -45,7 +47,8 @@ final class Takeover {
                     Integer.parseInt(fields[MOVED]),
                     Integer.parseInt(fields[FAILED]),
                     Integer.parseInt(fields[YOUNG_KEPT]),
-                    Integer.parseInt(fields[YOUNG_MOVED]));
+                    Integer.parseInt(fields[YOUNG_MOVED]),
+                    Integer.parseInt(fields[LAST_SECOND]));
         }
 
         int clients() {
@@ -58,8 +61,8 @@ final class Takeover {
         }
     }
 
-    /** What became of clients with a cookie, and of flows of datagrams. */
-    record Result(Outcome web, Outcome game) {}
+    /** What became of the clients that kept coming, and of those of the other kind. */
+    record Result(Outcome busy, Outcome bystanders) {}
 
     private final LabCluster cluster;
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -78,25 +81,26 @@ final class Takeover {
     }
 
     /**
-     * Kills one of the nodes, which have served {@code live} clients and {@value #FLOWS} flows, while {@value #NEW_PER_SECOND} new clients
-     * a second come; then every client that was answered asks again, through the others.
+     * Kills one of the nodes, which have served {@code live} clients of a kind, {@code web} or {@code game}, and {@value #BYSTANDERS} of the other,
+     * while {@value #NEW_PER_SECOND} new ones a second come; then every client that was answered asks again, through the others.
      *
      * <p>Errors: {@link IllegalStateException} when one of the first clients is not answered.
      */
-    Result killOneUnderLoad(int live) {
-        meetAll("web", live);
-        meetAll("game", FLOWS);
+    Result killOneUnderLoad(String kind, int live) {
+        String other = kind.equals("web") ? "game" : "web";
+        meetAll(other, BYSTANDERS);
+        meetAll(kind, live);
         int young = NEW_SECONDS * NEW_PER_SECOND;
-        meet("web", live + 1, young, NEW_PER_SECOND, 1, 2, 3);
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(NEW_SECONDS) / 2);
+        meet(kind, live + 1, young, NEW_PER_SECOND, 1, 2, 3);
+        LockSupport.parkNanos(KILL_AFTER_NANOS);
         long killedNanos = System.nanoTime();
         node(1).kill();
         answered();
-        return new Result(askAgain("web", live + young, killedNanos), askAgain("game", FLOWS, killedNanos));
+        return new Result(askAgain(kind, live + young, killedNanos), askAgain(other, BYSTANDERS, killedNanos));
     }
 
     private void meetAll(String kind, int count) {
-        meet(kind, 1, count, Integer.MAX_VALUE, 1, 2, 3);
+        meet(kind, 1, count, NEW_PER_SECOND, 1, 2, 3);
         int answered = answered().count();
         if (answered != count) {
             throw new IllegalStateException(

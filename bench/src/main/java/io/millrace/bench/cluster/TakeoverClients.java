@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +38,10 @@ public final class TakeoverClients {
         /** Whether the node has had no time to tell others; until it has gone, which takes a moment, it goes on to answer. */
         boolean young(long killedNanos) {
             return killedNanos - nanos < YOUNG_NANOS;
+        }
+
+        boolean inLastSecond(long killedNanos) {
+            return killedNanos - nanos >= 0 && killedNanos - nanos < TimeUnit.SECONDS.toNanos(1);
         }
     }
 
@@ -101,19 +106,23 @@ public final class TakeoverClients {
 
     /**
      * New clients ask for the first time. How many were answered, and the 99th percentile of the time from when each was due until then,
-     * in microseconds.
+     * in microseconds. A node that has failed one is not asked by the others, each of which might wait for it in vain.
      */
     private String meet(int from, int count, long perSecond, List<InetAddress> nodes) throws Exception {
         Histogram micros = new ConcurrentHistogram(3);
+        Set<InetAddress> gone = ConcurrentHashMap.newKeySet();
         each(from, count, perSecond, (of, client, dueNanos) -> {
             InetAddress node = nodes.get(client / THREADS % nodes.size());
+            if (gone.contains(node)) {
+                return;
+            }
             try {
                 String backend = of.ask(client, node);
                 long now = System.nanoTime();
                 met.put(client, new Met(backend, node, now));
                 micros.recordValue(TimeUnit.NANOSECONDS.toMicros(now - dueNanos));
             } catch (IOException nodeHasGone) {
-                // A client that has no session.
+                gone.add(node);
             }
         });
         return micros.getTotalCount() + " " + micros.getValueAtPercentile(99);
@@ -129,6 +138,7 @@ public final class TakeoverClients {
                 int outcome = outcome(of, client, before.backend(), young, nodes.get(client % nodes.size()));
                 synchronized (outcomes) {
                     outcomes[outcome]++;
+                    outcomes[Takeover.LAST_SECOND] += before.inLastSecond(killedNanos) ? 1 : 0;
                 }
             }
         });

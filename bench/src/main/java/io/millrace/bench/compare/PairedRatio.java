@@ -12,10 +12,11 @@ import org.apache.commons.math3.distribution.BinomialDistribution;
  * @param median NaN without a round
  * @param low NaN, as is {@code high}, with fewer than six rounds, which are too few
  */
-record PairedRatio(double median, double low, double high) {
+public record PairedRatio(double median, double low, double high) {
     private static final double ERROR_ON_EACH_SIDE = 0.025;
 
-    static PairedRatio of(double... ratios) {
+    /** Of one ratio for each round. */
+    public static PairedRatio of(double... ratios) {
         double[] sorted = Summary.sortedNumbers(ratios);
         int rank = new BinomialDistribution(sorted.length, 0.5).inverseCumulativeProbability(ERROR_ON_EACH_SIDE);
         return rank == 0
@@ -24,7 +25,7 @@ record PairedRatio(double median, double low, double high) {
     }
 
     /** As in {@code 1.02 (1.01 to 1.04)}. */
-    String text() {
+    public String text() {
         return Double.isNaN(low)
                 ? String.format(Locale.ROOT, "%.2f", median)
                 : String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", median, low, high);

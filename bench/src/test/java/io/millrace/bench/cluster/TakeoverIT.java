@@ -23,12 +23,12 @@ final class TakeoverIT {
                 .as("why there is no network of its own")
                 .isNull();
         try (LabCluster cluster = new LabCluster(Takeover.HOSTS)) {
-            Takeover.Result result = new Takeover(cluster).killOneUnderLoad(LIVE);
+            Takeover.Result result = new Takeover(cluster).killOneUnderLoad("web", LIVE);
 
-            Takeover.Outcome web = result.web();
+            Takeover.Outcome web = result.busy();
             assertThat(web.lost()).as("%s", web).isZero();
             assertThat(web.clients()).isGreaterThan(LIVE);
-            assertThat(result.game()).isEqualTo(new Takeover.Outcome(Takeover.FLOWS, 0, 0, 0, 0));
+            assertThat(result.bystanders()).isEqualTo(new Takeover.Outcome(Takeover.BYSTANDERS, 0, 0, 0, 0, 0));
         }
     }
 }
