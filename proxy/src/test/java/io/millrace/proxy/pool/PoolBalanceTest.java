@@ -236,6 +236,17 @@ class PoolBalanceTest {
         assertThat(keysOf(pool, 3)).as("a nineteenth").isBetween(120, 200);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"round-robin", "least-request", "least-connections", "peak-ewma", "maglev", "rendezvous"})
+    void oneThatStartsSlowlyHasTheShareOfItsWeightUnderWayThoughItIsTheLeastBusy(String balance) {
+        Pool pool = pool(balance, 3);
+        pool.route(new Routing(Mode.NORMAL, List.of(new Lane(0, 1, new int[] {0, 1, 2}, new int[] {10, 100, 100}))));
+        for (int client = 0; client < 4_200; client++) {
+            new Passage().begin(pick(pool, client).traffic(), 0, nowNanos);
+        }
+        assertThat(underWay(pool)[0]).as("a twenty-first").isBetween(150, 250);
+    }
+
     private int keysOf(Pool pool, int index) {
         return (int) IntStream.range(0, 3000)
                 .filter(client -> pick(pool, client) == pool.endpoints().get(index))
