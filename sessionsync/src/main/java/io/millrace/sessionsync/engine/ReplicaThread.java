@@ -143,12 +143,13 @@ public final class ReplicaThread implements AutoCloseable {
         sayLastWords();
     }
 
-    /* No longer than until the next turn is due, so that a flood does not keep this node from telling its own. */
+    /* At least once, and then only until the next turn is due, so that a flood does not keep this node from telling its own. */
     private void takeFrames(long untilNanos) {
         try {
+            boolean any;
             do {
-                mailbox.take(replica, untilNanos - System.nanoTime(), wallMillis);
-            } while (untilNanos - System.nanoTime() > 0);
+                any = mailbox.take(replica, untilNanos - System.nanoTime(), wallMillis);
+            } while (any && untilNanos - System.nanoTime() > 0);
         } catch (InterruptedException hurried) {
             closing = true;
         } catch (RuntimeException e) {

@@ -86,9 +86,7 @@ final class Donor {
         for (int leaf = fromLeaf; leaf < toLeaf && part < MOST_PARTS; leaf++) {
             int before = entries.size();
             table.copyLeaf(leaf, entries, store.nowNanos());
-            if (entries.size() / Pace.TABLE_STEP > before / Pace.TABLE_STEP) {
-                pace.giveWay();
-            }
+            pace.onProgress(before, entries.size(), Pace.TABLE_STEP);
             if (entries.full() && before > 0) {
                 entries.shortenTo(before);
                 part += send(from, request, part, false, table);

@@ -39,6 +39,7 @@ public final class Replica implements ClusterListener {
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Settings settings;
+    private final Pace onceReady;
     private final Store store;
     private final Post post;
     private final Streams streams;
@@ -73,6 +74,7 @@ public final class Replica implements ClusterListener {
             }
         };
         this.settings = settings;
+        this.onceReady = onceReady;
         this.random = new Random(settings.seed());
         this.store = new Store(settings, onControl, pace);
         this.reader = new FrameReader(pace);
@@ -176,6 +178,7 @@ public final class Replica implements ClusterListener {
     /** Takes what event loops published, tells the peers, goes on with what is under way. */
     public void turn(long nowNanos, long wallMillis) {
         store.at(nowNanos, wallMillis);
+        onceReady.onTurn();
         for (Publisher publisher : publishers) {
             publisher.drain(store, MOST_A_TURN);
         }

@@ -205,7 +205,7 @@ final class Store implements Publisher.Drain {
             refused += change == Change.REFUSED ? 1 : 0;
             ahead += change == Change.AHEAD ? 1 : 0;
             lacked += lacking(change) ? 1 : 0;
-            pace.onEntry(i, Pace.TABLE_STEP);
+            pace.onProgress(i, i + 1, Pace.TABLE_STEP);
         }
         merged += entries.size();
     }

@@ -133,8 +133,9 @@ final class Streams {
             long hi = log.hi(at);
             long lo = log.lo(at);
             if (log.subject(at) == table.shape().name() && owners.holds(part.audience(), table.hash(hi, lo))) {
+                int before = entries.size();
                 table.copy(hi, lo, entries, store.nowNanos());
-                pace.onEntry((int) (at - part.from()), Pace.TABLE_STEP);
+                pace.onProgress(before, entries.size(), Pace.TABLE_STEP);
             }
         }
         frame.entries(table.shape().name(), table.shape().kind(), entries);

@@ -1,7 +1,7 @@
 package io.millrace.sessionsync.table;
 
 /**
- * What a thread does between the steps of work on many entries, each of some 20 microseconds. Work of less than a step is not interrupted.
+ * What a thread does between the steps of work on many entries. A step takes some 20 microseconds; less work than that is not interrupted.
  *
  * <p>Threading: the thread that writes the tables, between two entries.
  * <br>Why: docs/decisions/0028-replication-gives-way.md
@@ -18,9 +18,12 @@ public interface Pace {
     /** A step is done: other threads may run first. */
     void giveWay();
 
-    /** The entry with this index, from 0 on, is done; {@code step} of them make a step. */
-    default void onEntry(int index, int step) {
-        if (index % step == step - 1) {
+    /** A turn begins, which tells what this node's own clients were assigned. */
+    default void onTurn() {}
+
+    /** The number of entries that are done has grown; {@code step} of them make a step. */
+    default void onProgress(int before, int after, int step) {
+        if (after / step > before / step) {
             giveWay();
         }
     }

@@ -8,6 +8,7 @@ import java.lang.invoke.VarHandle;
  * A part of a table: slots of four numbers, or five where keys are wide, in one array.
  *
  * <p>Threading: one thread writes; any thread calls {@link #find}, and is not held up by a writer that the system has stopped.
+ * <br>Limits: a reader tries again for as long as the writer keeps changing this very shard, which is for one frame at most.
  */
 final class Shard {
 

@@ -73,7 +73,7 @@ final class EntriesCodec {
             int index = (int) order[i] & (1 << INDEX_BITS) - 1;
             before = key(out, kind, entries, index, before);
             rest(out, entries, index, base);
-            pace.onEntry(i, STEP);
+            pace.onProgress(i, i + 1, STEP);
         }
     }
 
@@ -99,7 +99,7 @@ final class EntriesCodec {
                 in.fail();
             }
             rest(in, into, hi, key, base, endpointCount, originCount);
-            pace.onEntry(i, STEP);
+            pace.onProgress(i, i + 1, STEP);
         }
         return table;
     }

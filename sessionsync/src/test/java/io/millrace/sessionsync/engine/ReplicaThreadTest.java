@@ -19,6 +19,8 @@ import io.millrace.sessionsync.wire.FrameWriter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +71,46 @@ class ReplicaThreadTest {
         } finally {
             logger.detachAppender(log);
         }
+    }
+
+    @Test
+    void aTurnThatIsDueComesBeforeTheNextFrame() {
+        List<String> done = new CopyOnWriteArrayList<>();
+        Pace turns = new Pace() {
+            @Override
+            public void giveWay() {}
+
+            @Override
+            public void onTurn() {
+                done.add("turn");
+            }
+        };
+        EngineCounters counters = new EngineCounters();
+        Mailbox mailbox = new Mailbox(counters);
+        Member peer = new Member("peer", 2);
+        mailbox.putView(List.of(peer));
+        for (int subject = 1; subject <= 3; subject++) {
+            ControlRecord drain = new ControlRecord(ControlRecord.DRAIN, 0, subject, HybridClock.version(1), 1, 1);
+            byte[] frame = new FrameWriter(Pace.UNBROKEN)
+                    .begin(peer.incarnation(), true)
+                    .control(drain)
+                    .end();
+            mailbox.putFrame(peer, frame, 0, frame.length);
+        }
+        Settings settings = Settings.of(new Member("node", 1), List.of());
+        Replica replica = new Replica(settings, (to, lane, frame) -> false, record -> takeLongerThanATurn(done), turns);
+        try (ReplicaThread thread = new ReplicaThread(replica, mailbox, counters, () -> 1).start()) {
+            Await.until(() -> done.size() >= 5, thread::state);
+            assertThat(List.copyOf(done)).startsWith("frame", "turn", "frame", "turn", "frame");
+        }
+    }
+
+    private static void takeLongerThanATurn(List<String> done) {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(6);
+        while (endNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(endNanos - System.nanoTime());
+        }
+        done.add("frame");
     }
 
     @Test

@@ -40,10 +40,21 @@ final class YieldingPaceTest {
         assertThat(yieldsIn(1_000, 0)).isPositive();
     }
 
+    @Test
+    void doesNotYieldWhileATurnIsOverdue() {
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(21);
+        pace.giveWay();
+        assertThat(yields).isZero();
+        pace.onTurn();
+        pace.giveWay();
+        assertThat(yields).isOne();
+    }
+
     private int yieldsIn(int steps, long eachNanos) {
         othersTakeNanos = eachNanos;
         yields = 0;
         for (int i = 0; i < steps; i++) {
+            pace.onTurn();
             nowNanos += STEP_NANOS;
             pace.giveWay();
         }
