@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The step by which a process that has an admin listener puts that behind its traffic, and with it the JVM's compilers, to which questions give
- * work for minutes.
+ * The step by which a process with an admin listener or a cluster puts the JVM's compilers and any admin listener behind its traffic.
+ * Questions and peers give the compilers work for minutes.
  *
  * <p>Threading: the one that runs the node. Why: docs/decisions/0027-traffic-comes-first.md
  */
@@ -27,7 +27,7 @@ final class TrafficFirst {
 
     /** A configuration is in force. */
     void onConfig(Config config) {
-        if (planned || config.admin() == null || AFTER_SECONDS < 0) {
+        if (planned || config.admin() == null && config.cluster() == null || AFTER_SECONDS < 0) {
             return;
         }
         planned = true;
@@ -37,10 +37,10 @@ final class TrafficFirst {
     private static void lowerOthers() {
         if (LowPriority.giveTo(THREADS) > 0) {
             LOG.info(
-                    "traffic comes first: the admin listener and the JVM's compilers have a lower priority from now on");
+                    "traffic comes first: the JVM's compilers and any admin listener have a lower priority from now on");
         } else {
             LOG.info(
-                    "the priority of the admin listener cannot be lowered here: a flood of questions may delay traffic by milliseconds");
+                    "priorities cannot be lowered here: the JVM's compilers or a flood of questions to the admin listener may delay traffic by milliseconds");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
 import java.io.File;
@@ -32,17 +33,16 @@ final class TrafficFirstIT {
             """;
     private static final String SESSIONS = "    affinity: { table: { on: source } }\n";
     private static final String ADMIN = "admin: { bind: \"127.0.0.1:0\" }\n";
+    private static final List<String> AT_ONCE =
+            List.of("-Dmillrace.traffic-first.after-seconds=0", "-Dio.netty.noUnsafe=false");
 
     private record Priority(int policy, int nice) {}
 
     @Test
     void adminListenerAndCompilersStepBackButNoThreadThatAReloadStarts(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("lb.yaml"), PLAIN);
-        try (MillraceProcess millrace = new MillraceProcess(
-                List.of("nice", "-n", "2"),
-                List.of("-Dmillrace.traffic-first.after-seconds=0", "-Dio.netty.noUnsafe=false"),
-                "run",
-                file.toString())) {
+        try (MillraceProcess millrace =
+                new MillraceProcess(List.of("nice", "-n", "2"), AT_ONCE, "run", file.toString())) {
             millrace.awaitLine(line -> line.contains("Node pool "));
             Priority usual = priorities(millrace, "java").iterator().next();
             Priority low = new Priority(SCHED_BATCH, Math.min(19, usual.nice() + 10));
@@ -62,6 +62,28 @@ final class TrafficFirstIT {
             for (String name : List.of("worker", "millrace-health", "millrace-sess", "VM Thread")) {
                 assertThat(priorities(millrace, name)).as(name).containsExactly(usual);
             }
+        }
+    }
+
+    @Test
+    void inAClusterCompilersStepBackAndSoDoesAnAdminListenerThatComesLater(@TempDir Path folder) throws Exception {
+        String clustered = PLAIN
+                + "cluster: { bind: \"127.0.0.1:%1$d\", peers: [ \"127.0.0.1:%1$d\" ] }\n"
+                        .formatted(FreePorts.forDemo().tcp());
+        Path file = Files.writeString(folder.resolve("lb.yaml"), clustered);
+        try (MillraceProcess millrace = new MillraceProcess(AT_ONCE, "run", file.toString())) {
+            millrace.awaitLine(line -> line.contains("traffic comes first"));
+            Files.writeString(file, clustered + ADMIN);
+            millrace.signal("HUP");
+            millrace.awaitLine(line -> line.contains(" reloaded in "));
+
+            for (String name : List.of("C1 Compiler", "millrace-admin")) {
+                assertThat(priorities(millrace, name))
+                        .as(name)
+                        .extracting(Priority::policy)
+                        .containsExactly(SCHED_BATCH);
+            }
+            assertThat(priorities(millrace, "millrace-sess")).isEqualTo(priorities(millrace, "VM Thread"));
         }
     }
 
