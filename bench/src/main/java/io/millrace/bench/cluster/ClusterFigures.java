@@ -23,6 +23,9 @@ public final class ClusterFigures {
     private static final int TOLD_PER_SECOND = 1_000;
     private static final int TOLD_SECONDS = 5;
 
+    /* TCP stands still for 0.6 s when it loses a segment and its repetition: in ten seconds one such case would be the p99. */
+    private static final int LOSSY_SECONDS = 50;
+
     /** What can be measured. */
     private enum Study {
         DETECTION,
@@ -140,7 +143,7 @@ public final class ClusterFigures {
         Delays quiet = delays(nodes, MILLION, 10 * TOLD_PER_SECOND);
         row("a session is known elsewhere, p50 / p99 / longest", text(quiet), "p99 15 ms");
         cluster.lan().lose(5);
-        Delays lossy = delays(nodes, 2 * MILLION, 10 * TOLD_PER_SECOND);
+        Delays lossy = delays(nodes, 2 * MILLION, LOSSY_SECONDS * TOLD_PER_SECOND);
         row("with 5 % of the packets lost", text(lossy), "p99 300 ms, all 2 s");
     }
 
@@ -254,7 +257,7 @@ public final class ClusterFigures {
         Takeover.Result result = new Takeover(cluster).killOneUnderLoad(kind, LIVE);
         row(
                 "new clients of " + kind + " in the second before one of three nodes was killed",
-                String.format(Locale.ROOT, "%,d", result.busy().lastSecond()),
+                String.format(Locale.ROOT, "%,d", result.busy().newInLastSecond()),
                 "5,000");
         row("all clients of " + kind + " after that", text(result.busy()), "0 moved");
         row("those of the other listener", text(result.bystanders()), "0 moved");

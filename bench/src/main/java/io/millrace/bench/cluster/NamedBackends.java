@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
  */
 final class NamedBackends {
     private static final int COUNT = 4;
+    /* Below the ports of clients on the same host. */
     private static final int FIRST_PORT = 1025;
 
     private interface Serving {

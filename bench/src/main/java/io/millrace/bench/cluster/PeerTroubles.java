@@ -39,7 +39,6 @@ final class PeerTroubles {
     private final NodeProcess flooder;
     private final DescriptiveStatistics changesPerSecond = new DescriptiveStatistics();
     private int nextClient = 1;
-    private int unanswered;
 
     PeerTroubles(LabCluster cluster) throws IOException {
         this.cluster = cluster;
@@ -49,12 +48,11 @@ final class PeerTroubles {
 
     /** Measures for some five minutes, and prints a table. */
     void print() throws IOException {
-        awaitCalm();
+        settle();
         for (int i = 0; i < FLOODS_BEFORE; i++) {
             serveInFlood();
         }
         changesPerSecond.clear();
-        unanswered = 0;
         for (NodeProcess peer : List.of(flooder, takeover.node(2), takeover.node(3))) {
             peer.pin(1);
             peer.runLast();
@@ -70,23 +68,19 @@ final class PeerTroubles {
         for (Peer peer : Peer.values()) {
             printRow(peer, rounds);
         }
-        System.out.printf(
-                Locale.ROOT,
-                "a flood had %,.0f changes a second; %d clients were not answered%n",
-                changesPerSecond.getMean(),
-                unanswered);
+        System.out.printf(Locale.ROOT, "a flood had %,.0f changes a second%n", changesPerSecond.getMean());
     }
 
     /* The frozen peer misses a flood, so that it has much to catch up on. */
     private Map<Peer, Double> round() {
         Map<Peer, Double> millis = new EnumMap<>(Peer.class);
-        awaitCalm();
+        settle();
         millis.put(Peer.IS_WELL, serve());
         millis.put(Peer.FLOODS, serveInFlood());
         cluster.lan().throttle(3, SLOW_KILOBYTES_PER_SECOND);
         millis.put(Peer.IS_SLOW, serve());
         cluster.lan().mend();
-        awaitCalm();
+        settle();
         takeover.node(2).freeze();
         millis.put(Peer.IS_FROZEN, serve());
         flooder.ask("flood", SECONDS);
@@ -96,7 +90,7 @@ final class PeerTroubles {
     }
 
     /* Clients are served meanwhile whose times do not count: comparisons may still be under way. */
-    private void awaitCalm() {
+    private void settle() {
         LabCluster.await(flooder, state -> state.members() == Takeover.HOSTS && state.ready() && state.lag() == 0);
         serve();
     }
@@ -108,14 +102,13 @@ final class PeerTroubles {
         return millis;
     }
 
-    /* The p99 in milliseconds. */
+    /* The p99 in milliseconds; infinite when a client was not answered. */
     private double serve() {
         int count = CLIENTS_PER_SECOND * SECONDS;
         takeover.meet("web", nextClient, count, CLIENTS_PER_SECOND, 1);
         nextClient += count;
         Takeover.Answered answered = takeover.answered();
-        unanswered += count - answered.count();
-        return answered.p99Micros() / 1e3;
+        return answered.count() == count ? answered.p99Micros() / 1e3 : Double.POSITIVE_INFINITY;
     }
 
     private static void printRow(Peer peer, List<Map<Peer, Double>> rounds) {

@@ -92,7 +92,7 @@ interface Population {
         }
     }
 
-    /** Those of a game: each has a port of its own, from which it sends datagrams. It is open only while the client asks, since they are more than descriptors. */
+    /** Those of a game: each has a port of its own, from which it sends datagrams. It is open only while the client asks, since there are more clients than descriptors. */
     final class Game implements Population {
         static final int PORT = 5000;
 

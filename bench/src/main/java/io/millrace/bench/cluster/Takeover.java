@@ -39,7 +39,7 @@ final class Takeover {
     }
 
     /** How many clients came to the backend that they had, how many did not, and of those with young sessions; how many were new in the second before the kill. */
-    record Outcome(int kept, int moved, int failed, int youngKept, int youngMoved, int lastSecond) {
+    record Outcome(int kept, int moved, int failed, int youngKept, int youngMoved, int newInLastSecond) {
         private static Outcome of(String text) {
             String[] fields = text.split(" ");
             return new Outcome(

@@ -28,6 +28,7 @@ final class TakeoverIT {
             Takeover.Outcome web = result.busy();
             assertThat(web.lost()).as("%s", web).isZero();
             assertThat(web.clients()).isGreaterThan(LIVE);
+            assertThat(web.newInLastSecond()).isPositive();
             assertThat(result.bystanders()).isEqualTo(new Takeover.Outcome(Takeover.BYSTANDERS, 0, 0, 0, 0, 0));
         }
     }
