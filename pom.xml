@@ -66,7 +66,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- What bin/millrace passes as well: unsafe and no-cleaner direct buffers for Netty. -->
-    <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
+    <jvm.opens>--add-opens java.base/java.io=ALL-UNNAMED --add-opens java.base/java.net=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
     <jvm.unsafe></jvm.unsafe>
     <!-- Tests end before it pays to compile them well, or to collect garbage on several threads. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>

@@ -1,5 +1,6 @@
 package io.millrace.bench.cluster;
 
+import io.millrace.proxy.socket.QuickRetransmission;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.engine.Detection;
 import io.millrace.sessionsync.engine.EngineException;
@@ -75,7 +76,13 @@ public final class ClusterNode {
         Settings settings =
                 new Settings(self, tables, usual.logChanges(), usual.compareEveryNanos(), PATIENCE_NANOS, usual.seed());
         Replication replication = Replication.start(
-                new EngineSettings(CLUSTER, self, addresses.get(0), Detection.LAN, Authority.context(Path.of(args[1]))),
+                new EngineSettings(
+                        CLUSTER,
+                        self,
+                        addresses.get(0),
+                        Detection.LAN,
+                        Authority.context(Path.of(args[1])),
+                        new QuickRetransmission()),
                 settings,
                 addresses,
                 record -> {},

@@ -19,7 +19,11 @@ import java.util.stream.Stream;
  */
 final class LabCluster implements AutoCloseable {
     private static final int PORT = 7946;
-    private static final List<String> JVM = List.of("-XX:+UseParallelGC", "-Xmx1500m");
+    private static final List<String> JVM = List.of(
+            "-XX:+UseParallelGC",
+            "-Xmx1500m",
+            "--add-opens=java.base/java.net=ALL-UNNAMED",
+            "--add-opens=java.base/java.io=ALL-UNNAMED");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long LOOK_AGAIN_MILLIS = 2;
 

@@ -7,6 +7,7 @@ import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.session.HashSecret;
 import io.millrace.proxy.session.PoolTables;
+import io.millrace.proxy.socket.QuickRetransmission;
 import io.millrace.proxy.tls.ClusterTls;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
@@ -69,7 +70,8 @@ public final class NodeCluster implements AutoCloseable {
                 self,
                 cluster.bind(),
                 detection(cluster.detection()),
-                tls == null ? null : tls.context());
+                tls == null ? null : tls.context(),
+                new QuickRetransmission());
         Settings settings = new Settings(
                 self,
                 PoolTables.shapes(config.pools()),

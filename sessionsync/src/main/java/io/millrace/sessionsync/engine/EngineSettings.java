@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.sessionsync.cluster.Member;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -14,9 +16,15 @@ import javax.net.ssl.SSLContext;
  * @param bind where the other nodes reach this one: the address of one machine and a port
  * @param detection how soon members are missed
  * @param tlsOrNull whose certificates are shown and believed, for both ends of a connection; null for none, on loopback only
+ * @param tuning sets options that the JDK has no names for on each socket that will carry TLS, before any other thread has it
  */
 public record EngineSettings(
-        String cluster, Member self, InetSocketAddress bind, Detection detection, SSLContext tlsOrNull) {
+        String cluster,
+        Member self,
+        InetSocketAddress bind,
+        Detection detection,
+        SSLContext tlsOrNull,
+        Consumer<Socket> tuning) {
 
     /** A name is sent with each message. */
     public static final int MAXIMUM_NAME_BYTES = 128;
@@ -25,6 +33,7 @@ public record EngineSettings(
         requireNonNull(cluster, "cluster");
         requireNonNull(self, "self");
         requireNonNull(detection, "detection");
+        requireNonNull(tuning, "tuning");
         if (bind.isUnresolved() || bind.getAddress().isAnyLocalAddress() || bind.getPort() == 0) {
             throw new IllegalArgumentException(
                     "bind: " + bind + " (expected: the address of one machine, with a port)");

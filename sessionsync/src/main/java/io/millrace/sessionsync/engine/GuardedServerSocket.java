@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -37,6 +38,7 @@ final class GuardedServerSocket extends ServerSocket {
 
     private final Supplier<SSLContext> tls;
     private final int silenceMillis;
+    private final Consumer<Socket> tuning;
     private final EngineCounters counters;
     private final BlockingQueue<Socket> ready = new ArrayBlockingQueue<>(MOST_READY);
     private final ThreadPoolExecutor handshakes = new ThreadPoolExecutor(
@@ -46,9 +48,11 @@ final class GuardedServerSocket extends ServerSocket {
     private final Thread door = named(this::welcome);
     private boolean opened;
 
-    GuardedServerSocket(Supplier<SSLContext> tls, int silenceMillis, EngineCounters counters) throws IOException {
+    GuardedServerSocket(Supplier<SSLContext> tls, int silenceMillis, Consumer<Socket> tuning, EngineCounters counters)
+            throws IOException {
         this.tls = tls;
         this.silenceMillis = silenceMillis;
+        this.tuning = tuning;
         this.counters = counters;
         deadlines.setRemoveOnCancelPolicy(true);
     }
@@ -106,6 +110,7 @@ final class GuardedServerSocket extends ServerSocket {
 
     private void shakeHands(Socket plain) {
         try {
+            tuning.accept(plain);
             ScheduledFuture<?> deadline =
                     deadlines.schedule(() -> close(plain), HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
             SSLSocket secure;

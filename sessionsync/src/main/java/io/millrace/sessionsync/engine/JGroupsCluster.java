@@ -50,8 +50,8 @@ final class JGroupsCluster implements Cluster, Receiver, AutoCloseable {
         this.settings = settings;
         this.counters = counters;
         this.mailbox = mailbox;
-        this.sockets =
-                new PeerSockets(settings.tlsOrNull(), settings.detection().connectionSilenceMillis(), counters);
+        this.sockets = new PeerSockets(
+                settings.tlsOrNull(), settings.detection().connectionSilenceMillis(), settings.tuning(), counters);
         this.stack = new Stack(settings, sockets, counters);
         try {
             channel = new JChannel(stack.protocols(seeds));

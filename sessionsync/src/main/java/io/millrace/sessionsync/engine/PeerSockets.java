@@ -3,6 +3,7 @@ package io.millrace.sessionsync.engine;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.util.DefaultSocketFactory;
@@ -19,12 +20,14 @@ final class PeerSockets extends DefaultSocketFactory {
     static final String[] PROTOCOLS = {"TLSv1.3"};
 
     private final int silenceMillis;
+    private final Consumer<Socket> tuning;
     private final EngineCounters counters;
     private volatile SSLContext tlsOrNull;
 
-    PeerSockets(SSLContext tlsOrNull, int silenceMillis, EngineCounters counters) {
+    PeerSockets(SSLContext tlsOrNull, int silenceMillis, Consumer<Socket> tuning, EngineCounters counters) {
         this.tlsOrNull = tlsOrNull;
         this.silenceMillis = silenceMillis;
+        this.tuning = tuning;
         this.counters = counters;
     }
 
@@ -41,6 +44,7 @@ final class PeerSockets extends DefaultSocketFactory {
                 : tls.getSocketFactory().createSocket();
         if (socket instanceof SSLSocket secure) {
             secure.setEnabledProtocols(PROTOCOLS);
+            tuning.accept(secure);
         }
         socket.setSoTimeout(silenceMillis);
         return socket;
@@ -50,6 +54,6 @@ final class PeerSockets extends DefaultSocketFactory {
     public ServerSocket createServerSocket(String service) throws IOException {
         return tlsOrNull == null
                 ? super.createServerSocket(service)
-                : new GuardedServerSocket(() -> tlsOrNull, silenceMillis, counters);
+                : new GuardedServerSocket(() -> tlsOrNull, silenceMillis, tuning, counters);
     }
 }

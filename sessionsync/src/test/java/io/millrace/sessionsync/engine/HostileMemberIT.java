@@ -104,9 +104,10 @@ class HostileMemberIT {
         node = new LiveNode("node", LiveNode.free(), List.of(), null);
         Await.until(node::ready, node::seen);
         InetSocketAddress address = LiveNode.free();
-        EngineSettings settings = new EngineSettings("test", new Member("hostile", 7), address, LiveNode.QUICK, null);
+        EngineSettings settings =
+                new EngineSettings("test", new Member("hostile", 7), address, LiveNode.QUICK, null, socket -> {});
         EngineCounters counters = new EngineCounters();
-        Stack stack = new Stack(settings, new PeerSockets(null, 10_000, counters), counters);
+        Stack stack = new Stack(settings, new PeerSockets(null, 10_000, settings.tuning(), counters), counters);
         hostile = new JChannel(stack.protocols(List.of(node.address)));
         stack.closeDiagnostics();
         hostile.addAddressGenerator(() -> MemberAddress.of(settings.self(), true));

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,6 +33,7 @@ final class LiveNode implements AutoCloseable {
     final InetSocketAddress address;
     final Replication replication;
     final Publisher publisher;
+    final List<Socket> tuned = new CopyOnWriteArrayList<>();
     final List<ControlRecord> controls = new CopyOnWriteArrayList<>();
 
     LiveNode(String name, InetSocketAddress address, Collection<InetSocketAddress> peers, SSLContext tls)
@@ -57,7 +59,7 @@ final class LiveNode implements AutoCloseable {
                 TimeUnit.SECONDS.toNanos(15),
                 member.incarnation());
         replication = Replication.start(
-                new EngineSettings("test", member, address, QUICK, tls),
+                new EngineSettings("test", member, address, QUICK, tls, tuned::add),
                 settings,
                 peers,
                 controls::add,

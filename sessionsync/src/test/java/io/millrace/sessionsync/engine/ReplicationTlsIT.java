@@ -54,6 +54,9 @@ class ReplicationTlsIT {
         await(() -> one.sees(2) && other.sees(2));
         one.assign(1, 100, 7);
         await(() -> other.endpoint(100) == 7);
+        assertThat(other.tuned)
+                .as("both ends of a connection got their options")
+                .anyMatch(end -> one.tuned.stream().anyMatch(peer -> peer.getPort() == end.getLocalPort()));
     }
 
     /* A byte every 50 ms of a greeting that says it is 16,384 bytes long: it would take a quarter of an hour. */
