@@ -105,9 +105,8 @@ final class PeerTroubles {
     /* The p99 in milliseconds; infinite when a client was not answered. */
     private double serve() {
         int count = CLIENTS_PER_SECOND * SECONDS;
-        takeover.meet("web", nextClient, count, CLIENTS_PER_SECOND, 1);
+        Takeover.Answered answered = takeover.time(nextClient, count, CLIENTS_PER_SECOND);
         nextClient += count;
-        Takeover.Answered answered = takeover.answered();
         return answered.count() == count ? answered.p99Micros() / 1e3 : Double.POSITIVE_INFINITY;
     }
 

@@ -114,11 +114,17 @@ final class Takeover {
     }
 
     /** New clients, of {@code web} or {@code game}, ask through these nodes; answered by {@link #answered}. */
-    void meet(String kind, int from, int count, int perSecond, int... through) {
+    private void meet(String kind, int from, int count, int perSecond, int... through) {
         tell("meet", kind, from, count, perSecond, through);
     }
 
-    Answered answered() {
+    /** New clients with a cookie ask through the first node, and are not remembered. */
+    Answered time(int from, int count, int perSecond) {
+        tell("time", "web", from, count, perSecond, 1);
+        return answered();
+    }
+
+    private Answered answered() {
         return Answered.of(clients.answer());
     }
 

@@ -17,8 +17,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -72,7 +73,13 @@ public final class TakeoverClients {
             int count = Integer.parseInt(words[3]);
             long last = Long.parseLong(words[4]);
             System.out.println(
-                    words[0].equals("meet") ? of.meet(from, count, last, nodes) : of.again(from, count, last, nodes));
+                    switch (words[0]) {
+                        case "meet" -> of.meet(from, count, last, nodes, of.met::put);
+                        // What is kept, this process's collector copies, and its pauses would pass for the node's.
+                        case "time" -> of.meet(from, count, last, nodes, (client, forgotten) -> {});
+                        case "again" -> of.again(from, count, last, nodes);
+                        default -> throw new IllegalArgumentException("command: " + words[0]);
+                    });
         }
         System.exit(0);
     }
@@ -108,8 +115,9 @@ public final class TakeoverClients {
      * New clients ask for the first time. How many were answered, and the 99th percentile of the time from when each was due until then,
      * in microseconds. A node that has failed one is not asked by the others, each of which might wait for it in vain.
      */
-    private String meet(int from, int count, long perSecond, List<InetAddress> nodes) throws Exception {
-        Histogram micros = new ConcurrentHistogram(3);
+    private String meet(int from, int count, long perSecond, List<InetAddress> nodes, BiConsumer<Integer, Met> onMet)
+            throws Exception {
+        Histogram micros = new AtomicHistogram(TimeUnit.HOURS.toMicros(1), 3);
         Set<InetAddress> gone = ConcurrentHashMap.newKeySet();
         each(from, count, perSecond, (of, client, dueNanos) -> {
             InetAddress node = nodes.get(client / THREADS % nodes.size());
@@ -119,7 +127,7 @@ public final class TakeoverClients {
             try {
                 String backend = of.ask(client, node);
                 long now = System.nanoTime();
-                met.put(client, new Met(backend, node, now));
+                onMet.accept(client, new Met(backend, node, now));
                 micros.recordValue(TimeUnit.NANOSECONDS.toMicros(now - dueNanos));
             } catch (IOException nodeHasGone) {
                 gone.add(node);
