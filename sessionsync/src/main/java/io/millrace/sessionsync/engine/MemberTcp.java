@@ -1,53 +1,38 @@
 package io.millrace.sessionsync.engine;
 
 import java.io.DataInput;
-import java.io.IOException;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.TCP;
-import org.jgroups.util.ByteArrayDataInputStream;
 import org.jgroups.util.MessageBatch;
 import org.jgroups.util.Util;
 
 /**
  * The library's transport over TCP, for which a message that cannot be read is one message less.
  *
- * <p>Threading: that of the library. Errors: what {@link KnownTypes} does not allow, and garbage, is dropped and counted.
+ * <p>Threading: that of the library, which reads each connection by a thread of its own.
+ * <br>Errors: what {@link KnownTypes} does not allow, and garbage, is dropped and counted.
  * <br>Why: the library reads from the connection as it goes, so that it loses its place with the first such message and with it the
  * connection, and logs a stack for each.
  */
 final class MemberTcp extends TCP {
 
+    private final ThreadLocal<MessageReader> readers =
+            ThreadLocal.withInitial(() -> new MessageReader(new YieldingPace()));
     private final LongAdder refused;
 
     MemberTcp(LongAdder refused) {
         this.refused = refused;
+        // A virtual thread that gives way leaves its carrier on the core.
+        useVirtualThreads(false);
         setId(ClassConfigurator.getProtocolId(TCP.class));
     }
 
     @Override
     public void receive(Address sender, DataInput in, int length) throws Exception {
-        byte[] message = new byte[length];
-        in.readFully(message);
-        super.receive(sender, new Bounded(message), length);
-    }
-
-    /** A message whose numbers, by which the library sizes arrays, are not larger than the longest message. */
-    private static final class Bounded extends ByteArrayDataInputStream {
-        Bounded(byte[] message) {
-            super(message);
-        }
-
-        @Override
-        public int readInt() throws IOException {
-            int number = super.readInt();
-            if (number > Stack.LONGEST_BYTES) {
-                throw new IOException("number: " + number + " (expected: at most " + Stack.LONGEST_BYTES + ")");
-            }
-            return number;
-        }
+        readers.get().read(in, length, message -> super.receive(sender, message, length));
     }
 
     @Override

@@ -22,7 +22,7 @@ final class YieldingPace implements Pace {
     /** A process that was frozen during a yield is not owed minutes. */
     private static final long MOST_OWED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Since the last turn began. This node's new sessions wait for the next, and others are to know them within 50 ms. */
+    /** Since the last turn began. New sessions wait for the next, and others are to know them within 50 ms. */
     private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final LongSupplier nanoClock;

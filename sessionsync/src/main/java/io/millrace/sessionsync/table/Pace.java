@@ -3,7 +3,7 @@ package io.millrace.sessionsync.table;
 /**
  * What a thread does between the steps of work on many entries. A step takes some 20 microseconds; less work than that is not interrupted.
  *
- * <p>Threading: the thread that writes the tables, between two entries.
+ * <p>Threading: one thread: that which writes the tables, between two entries, or one that reads from a peer.
  * <br>Why: docs/decisions/0028-replication-gives-way.md
  */
 @FunctionalInterface
@@ -18,7 +18,7 @@ public interface Pace {
     /** A step is done: other threads may run first. */
     void giveWay();
 
-    /** A turn begins, which tells what this node's own clients were assigned. */
+    /** The thread has come round to what must not wait for long: to tell what this node's clients were assigned, or to a peer's next message. */
     default void onTurn() {}
 
     /** The number of entries that are done has grown; {@code step} of them make a step. */
