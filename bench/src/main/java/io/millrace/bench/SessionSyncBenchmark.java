@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -41,7 +42,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
-@Fork(1)
+@Fork(value = 1, jvmArgsAppend = "-XX:MaxDirectMemorySize=2g")
 public class SessionSyncBenchmark implements FrameHandler, Publisher.Drain {
 
     private static final int BATCH = 1_000;
@@ -76,6 +77,12 @@ public class SessionSyncBenchmark implements FrameHandler, Publisher.Drain {
         }
         fillBatch();
         frame = encode();
+    }
+
+    /** Frees the tables that {@link #learn} has left behind, or later ones would lie in the heap. */
+    @Setup(Level.Iteration)
+    public void collect() {
+        System.gc();
     }
 
     @Benchmark
@@ -136,7 +143,8 @@ public class SessionSyncBenchmark implements FrameHandler, Publisher.Drain {
     }
 
     private static SessionTable newTable(int entries) {
-        return new SessionTable(TableShape.of(1, KeyKind.IPV4, 600_000, 0, entries), new Voids(), new HybridClock(), 1);
+        return new SessionTable(
+                TableShape.of(1, KeyKind.IPV4, 600_000, 0, entries), new Voids(), new HybridClock(), 1, Pace.UNBROKEN);
     }
 
     private SessionTable newTable() {

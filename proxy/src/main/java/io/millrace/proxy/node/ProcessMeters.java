@@ -155,7 +155,7 @@ final class ProcessMeters {
                 of -> BufferMemory.limitBytes());
         meters.gauge(
                 "jvm.buffer.memory.used.bytes",
-                "Memory outside of the heap that buffers of the JDK have taken, as those of access logs",
+                "Memory outside of the heap that buffers of the JDK have taken, as those of sessions and access logs",
                 Tags.of("id", "direct"),
                 this,
                 of -> directBuffers());

@@ -79,7 +79,7 @@ final class Store implements Publisher.Drain {
         if (before != null && before.shape().equals(shape)) {
             return before;
         }
-        SessionTable table = new SessionTable(shape, voids, clock, origin);
+        SessionTable table = new SessionTable(shape, voids, clock, origin, pace);
         if (before != null) {
             move(before, table);
         }

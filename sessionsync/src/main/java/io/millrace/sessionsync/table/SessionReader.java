@@ -10,7 +10,7 @@ public final class SessionReader {
 
     private SessionTable table;
     private Ages ages;
-    private final long[] slot = new long[Shard.HI + 1];
+    private final long[] slot = new long[Slots.HI + 1];
     private boolean worthTelling;
 
     SessionReader(SessionTable table) {
@@ -25,13 +25,13 @@ public final class SessionReader {
         if (!table.shard(hash).find(hash, hi, lo, slot)) {
             return 0;
         }
-        long meta = slot[Shard.META];
+        long meta = slot[Slots.META];
         int seenAge = Meta.seenAge(meta, ages.seenTick(nowNanos));
         int bornAge = Meta.bornAge(meta, ages.bornTick(nowNanos));
-        long endpoint = slot[Shard.ENDPOINT];
+        long endpoint = slot[Slots.ENDPOINT];
         if (Meta.voided(meta)
                 || !Ages.live(false, seenAge, bornAge)
-                || slot[Shard.VERSION] <= table.voids().upTo(endpoint)) {
+                || slot[Slots.VERSION] <= table.voids().upTo(endpoint)) {
             return 0;
         }
         worthTelling = Ages.worthTelling(Meta.returned(meta), seenAge);

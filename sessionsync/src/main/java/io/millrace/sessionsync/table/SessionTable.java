@@ -29,6 +29,7 @@ public final class SessionTable {
     /* More than any age. */
     private static final int NOT_RETURNED = 1 << 24;
 
+    private static final int PREFETCH_ENTRIES = 32;
     private static final int MOST_SHARD_BITS = 8;
     private static final int SWEEP_SHARE_OF_IDLE = 16;
     private static final VarHandle SIZE;
@@ -47,6 +48,8 @@ public final class SessionTable {
     private final int origin;
     private final Ages ages;
     private final Digest digest;
+    private final Pages pages;
+    private final int[] places = new int[PREFETCH_ENTRIES];
     private final Shard[] shards;
     private final int shardBits;
     private final boolean wide;
@@ -61,8 +64,8 @@ public final class SessionTable {
     private boolean sweeping;
     private boolean yielding;
 
-    /** An empty table of the node {@code origin}, which shares voids and the clock with other tables. */
-    public SessionTable(TableShape shape, Voids voids, HybridClock clock, int origin) {
+    /** An empty table of the node {@code origin}, which shares voids and the clock with other tables and grows at that pace. */
+    public SessionTable(TableShape shape, Voids voids, HybridClock clock, int origin, Pace pace) {
         this.shape = shape;
         this.voids = voids;
         this.clock = clock;
@@ -71,9 +74,10 @@ public final class SessionTable {
         this.digest = new Digest(shape.leafBits());
         this.wide = shape.kind().wide();
         this.shardBits = Math.min(MOST_SHARD_BITS, shape.leafBits());
+        this.pages = new Pages(Slots.stride(wide), TableMemory.OF_PROCESS, pace);
         this.shards = new Shard[1 << shardBits];
         for (int i = 0; i < shards.length; i++) {
-            shards[i] = new Shard(wide, shardBits, shape.maximumEntries() / shards.length);
+            shards[i] = new Shard(pages, pace, wide, shardBits, shape.maximumEntries() / shards.length);
         }
     }
 
@@ -123,13 +127,13 @@ public final class SessionTable {
         Shard shard = shard(hash);
         int slot = shard.slot(hash, hi, lo);
         boolean known = !shard.empty(slot);
-        boolean same = known && shard.get(slot, Shard.ENDPOINT) == endpoint;
+        boolean same = known && shard.get(slot, Slots.ENDPOINT) == endpoint;
         if (known && (same || !anew) && live(shard, slot, nowNanos)) {
             return same ? used(shard, slot, ages.seenTick(nowNanos)) : Change.NONE;
         }
-        long seen = Math.max(known ? shard.get(slot, Shard.VERSION) : -1, voids.upTo(endpoint));
+        long seen = Math.max(known ? shard.get(slot, Slots.VERSION) : -1, voids.upTo(endpoint));
         long version = yielding ? seen + 1 : clock.after(seen, wallMillis);
-        return put(hash, hi, lo, version, endpoint, mark(false, nowNanos), nowNanos);
+        return put(slot, hash, hi, lo, version, endpoint, mark(false, nowNanos), nowNanos);
     }
 
     /** Voids one session, of whichever endpoint; also a ghost, which another node may hold for alive. */
@@ -140,20 +144,23 @@ public final class SessionTable {
         long hash = hash(hi, lo);
         Shard shard = shard(hash);
         int slot = shard.slot(hash, hi, lo);
-        if (shard.empty(slot) || gone(shard, slot, nowNanos) || Meta.voided(shard.get(slot, Shard.META))) {
+        if (shard.empty(slot) || gone(shard, slot, nowNanos) || Meta.voided(shard.get(slot, Slots.META))) {
             return Change.NONE;
         }
-        long version = clock.after(shard.get(slot, Shard.VERSION), wallMillis);
-        replace(shard, slot, hash, version, shard.get(slot, Shard.ENDPOINT), mark(true, nowNanos));
+        long version = clock.after(shard.get(slot, Slots.VERSION), wallMillis);
+        replace(shard, slot, hash, version, shard.get(slot, Slots.ENDPOINT), mark(true, nowNanos));
         return Change.REPLACED;
     }
 
     /**
-     * Takes in what another node told.
+     * Takes in what another node told; quickest when entries are taken in their order.
      *
      * @param evict whether another entry may have to leave for it
      */
     public Change merge(Entries entries, int index, boolean evict, long nowNanos, long wallMillis) {
+        if (index % PREFETCH_ENTRIES == 0) {
+            prefetch(entries, index);
+        }
         long hi = entries.hi(index);
         long lo = entries.lo(index);
         long version = entries.version(index);
@@ -182,7 +189,7 @@ public final class SessionTable {
         if (full() && !evict) {
             return Change.NO_ROOM;
         }
-        return put(hash, hi, lo, version, endpoint, meta, nowNanos);
+        return put(slot, hash, hi, lo, version, endpoint, meta, nowNanos);
     }
 
     /** Adds the entry of a key to {@code into}, as others are told it; whether there is one that counts and room for it. */
@@ -277,11 +284,7 @@ public final class SessionTable {
 
     /** The memory of the slots, in bytes. */
     public long memoryBytes() {
-        long slots = 0;
-        for (Shard shard : shards) {
-            slots += shard.capacity();
-        }
-        return slots * (wide ? 40 : 32);
+        return pages.bytes();
     }
 
     Voids voids() {
@@ -295,6 +298,15 @@ public final class SessionTable {
 
     Shard shard(long hash) {
         return shards[(int) (hash >>> 64 - shardBits)];
+    }
+
+    private void prefetch(Entries entries, int from) {
+        int end = Math.min(entries.size(), from + PREFETCH_ENTRIES);
+        for (int i = from; i < end; i++) {
+            long hash = hash(entries.hi(i), entries.lo(i));
+            places[i - from] = shard(hash).homePlace(hash);
+        }
+        pages.prefetch(places, end - from);
     }
 
     private boolean holds(long hi, long lo) {
@@ -312,7 +324,7 @@ public final class SessionTable {
             replace(shard, slot, hash, version, endpoint, meta);
             return Change.ADDED;
         }
-        long mine = shard.get(slot, Shard.META);
+        long mine = shard.get(slot, Slots.META);
         int order = compare(shard, slot, version, endpoint, meta);
         long nowTick = ages.seenTick(nowNanos);
         long seenTick = nowTick - Math.min(Meta.seenAge(meta, nowTick), Meta.seenAge(mine, nowTick));
@@ -329,39 +341,39 @@ public final class SessionTable {
         if (Meta.seenAge(mine, seenTick) < Ages.WORTH_BELIEVING) {
             return Change.NONE;
         }
-        shard.setMeta(slot, Meta.withSeen(shard.get(slot, Shard.META), seenTick));
+        shard.setMeta(slot, Meta.withSeen(shard.get(slot, Slots.META), seenTick));
         return Change.SEEN;
     }
 
     /* Greater than 0 when what came takes precedence. */
     private static int compare(Shard shard, int slot, long version, long endpoint, long meta) {
-        int order = Long.compare(version, shard.get(slot, Shard.VERSION));
+        int order = Long.compare(version, shard.get(slot, Slots.VERSION));
         if (order != 0) {
             return order;
         }
-        long mine = shard.get(slot, Shard.META);
+        long mine = shard.get(slot, Slots.META);
         order = Integer.compare(Meta.origin(meta), Meta.origin(mine));
         if (order != 0) {
             return order;
         }
-        order = Long.compare(endpoint, shard.get(slot, Shard.ENDPOINT));
+        order = Long.compare(endpoint, shard.get(slot, Slots.ENDPOINT));
         return order != 0 ? order : Boolean.compare(Meta.voided(meta), Meta.voided(mine));
     }
 
     private static Change used(Shard shard, int slot, long nowTick) {
-        long mine = shard.get(slot, Shard.META);
+        long mine = shard.get(slot, Slots.META);
         boolean told = Ages.worthTelling(Meta.returned(mine), Meta.seenAge(mine, nowTick));
         return told ? returned(shard, slot, nowTick) : Change.NONE;
     }
 
     private static Change returned(Shard shard, int slot, long seenTick) {
-        shard.setMeta(slot, Meta.withReturned(Meta.withSeen(shard.get(slot, Shard.META), seenTick)));
+        shard.setMeta(slot, Meta.withReturned(Meta.withSeen(shard.get(slot, Slots.META), seenTick)));
         return Change.SEEN;
     }
 
     /* Of two ages of one assignment the greater is the truer: the way of a message is missing in the lesser. */
     private void elder(Shard shard, int slot, long meta, long nowNanos) {
-        long mine = shard.get(slot, Shard.META);
+        long mine = shard.get(slot, Slots.META);
         long nowTick = ages.bornTick(nowNanos);
         int age = Meta.bornAge(meta, nowTick);
         if (age > Meta.bornAge(mine, nowTick)) {
@@ -369,17 +381,18 @@ public final class SessionTable {
         }
     }
 
-    private Change put(long hash, long hi, long lo, long version, long endpoint, long meta, long nowNanos) {
+    private Change put(int slot, long hash, long hi, long lo, long version, long endpoint, long meta, long nowNanos) {
         Shard shard = shard(hash);
-        int slot = shard.slot(hash, hi, lo);
         if (!shard.empty(slot)) {
             replace(shard, slot, hash, version, endpoint, meta);
             return Change.REPLACED;
         }
+        int vacant = slot;
         if (full()) {
             evict(hash, nowNanos);
+            vacant = shard.slot(hash, hi, lo);
         }
-        int added = shard.add(hash, hi, lo, fullestShard);
+        int added = shard.add(vacant, hash, hi, lo, fullestShard);
         fullestShard = Math.max(fullestShard, shard.size());
         shard.set(added, version, endpoint, meta);
         digest.add(hash, Digest.fingerprint(hash, version, endpoint, meta));
@@ -411,7 +424,7 @@ public final class SessionTable {
             Shard shard = shards[index];
             if (!shard.empty(slot)) {
                 met++;
-                int rank = evictionRank(shard.get(slot, Shard.META), nowTick);
+                int rank = evictionRank(shard.get(slot, Slots.META), nowTick);
                 if (rank > highest) {
                     highest = rank;
                     from = shard;
@@ -433,48 +446,44 @@ public final class SessionTable {
 
     private void sweepSlot(long nowNanos) {
         Shard shard = shards[sweptShard];
-        if (sweptSlot >= shard.capacity()) {
-            sweptSlot = 0;
-            sweptShard = (sweptShard + 1) % shards.length;
-            return;
-        }
         if (!shard.empty(sweptSlot) && gone(shard, sweptSlot, nowNanos)) {
             remove(shard, sweptSlot);
-        } else {
-            sweptSlot++;
+        } else if (++sweptSlot == shard.capacity()) {
+            sweptSlot = 0;
+            sweptShard = (sweptShard + 1) % shards.length;
         }
     }
 
     private boolean gone(Shard shard, int slot, long nowNanos) {
-        long meta = shard.get(slot, Shard.META);
+        long meta = shard.get(slot, Slots.META);
         int seenAge = Meta.seenAge(meta, ages.seenTick(nowNanos));
         int bornAge = Meta.bornAge(meta, ages.bornTick(nowNanos));
         return Ages.gone(Meta.voided(meta), seenAge, bornAge) || isVoid(shard, slot);
     }
 
     private boolean isVoid(Shard shard, int slot) {
-        return !Meta.voided(shard.get(slot, Shard.META))
-                && shard.get(slot, Shard.VERSION) <= voids.upTo(shard.get(slot, Shard.ENDPOINT));
+        return !Meta.voided(shard.get(slot, Slots.META))
+                && shard.get(slot, Slots.VERSION) <= voids.upTo(shard.get(slot, Slots.ENDPOINT));
     }
 
     /* Whether it is a session, not the mark of one, and counts. */
     private boolean live(Shard shard, int slot, long nowNanos) {
-        long meta = shard.get(slot, Shard.META);
+        long meta = shard.get(slot, Slots.META);
         int seenAge = Meta.seenAge(meta, ages.seenTick(nowNanos));
         int bornAge = Meta.bornAge(meta, ages.bornTick(nowNanos));
         return !Meta.voided(meta) && Ages.live(false, seenAge, bornAge) && !isVoid(shard, slot);
     }
 
     private boolean copy(Shard shard, int slot, Entries into, long nowNanos) {
-        long meta = shard.get(slot, Shard.META);
+        long meta = shard.get(slot, Slots.META);
         boolean voided = Meta.voided(meta);
         int seenAge = Meta.seenAge(meta, ages.seenTick(nowNanos));
         int bornAge = Meta.bornAge(meta, ages.bornTick(nowNanos));
         if (!Ages.live(voided, seenAge, bornAge) || isVoid(shard, slot)) {
             return false;
         }
-        long version = shard.get(slot, Shard.VERSION);
-        if (!into.add(shard.get(slot, Shard.HI), shard.get(slot, Shard.LO), version, shard.get(slot, Shard.ENDPOINT))) {
+        long version = shard.get(slot, Slots.VERSION);
+        if (!into.add(shard.get(slot, Slots.HI), shard.get(slot, Slots.LO), version, shard.get(slot, Slots.ENDPOINT))) {
             return false;
         }
         into.describe(Meta.origin(meta), voided, Meta.returned(meta), seenAge, bornAge);
@@ -482,11 +491,11 @@ public final class SessionTable {
     }
 
     private long hash(Shard shard, int slot) {
-        return hash(shard.get(slot, Shard.HI), shard.get(slot, Shard.LO));
+        return hash(shard.get(slot, Slots.HI), shard.get(slot, Slots.LO));
     }
 
     private static long fingerprint(Shard shard, int slot, long hash) {
         return Digest.fingerprint(
-                hash, shard.get(slot, Shard.VERSION), shard.get(slot, Shard.ENDPOINT), shard.get(slot, Shard.META));
+                hash, shard.get(slot, Slots.VERSION), shard.get(slot, Slots.ENDPOINT), shard.get(slot, Slots.META));
     }
 }

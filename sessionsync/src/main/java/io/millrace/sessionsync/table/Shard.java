@@ -1,11 +1,18 @@
 package io.millrace.sessionsync.table;
 
+import static io.millrace.sessionsync.table.Slots.ENDPOINT;
+import static io.millrace.sessionsync.table.Slots.HI;
+import static io.millrace.sessionsync.table.Slots.LO;
+import static io.millrace.sessionsync.table.Slots.META;
+import static io.millrace.sessionsync.table.Slots.VERSION;
+
 import io.millrace.sessionsync.key.Mix;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.BitSet;
 
 /**
- * A part of a table: slots of four numbers, or five where keys are wide, in one array.
+ * A part of a table: its keys in one array of {@link Slots}.
  *
  * <p>Threading: one thread writes; any thread calls {@link #find}, and is not held up by a writer that the system has stopped.
  * <br>Limits: a reader tries again for as long as the writer keeps changing this very shard, which is for one frame at most.
@@ -26,22 +33,19 @@ final class Shard {
      *
      * Readers take no lock. The writer changes one slot at a time: it copies the slot aside, makes the stamp odd, writes, makes it even.
      * While the stamp is odd readers take the copy for that slot, so every key can be found wherever the writer stands still. A reader
-     * tries again only when the stamp has changed meanwhile. A larger array is filled aside and put in its place in one step.
+     * tries again only when the stamp has changed meanwhile. A larger array is filled aside and put in its place in one step;
+     * the stamp changes after that, and before the pages of the old one are used again.
      */
-    static final int LO = 0;
-    static final int VERSION = 1;
-    static final int ENDPOINT = 2;
-    static final int META = 3;
-    static final int HI = 4;
-
     private static final int NO_SLOT = -1;
-    private static final int FEWEST_SLOTS = 16;
+    private static final int LEAST_GROWTH = 16;
     private static final double FULL = 0.78;
     private static final double GROWTH = 1.3;
     private static final double GROWTH_WIDE = 1.15;
     /* At 78 % one key in a million stands so far off where keys come in any order. */
     private static final int FAR = 192;
     private static final double FULL_TABLE = 0.7;
+    /* Slots that are copied in order miss no cache. */
+    private static final int GROWTH_STEP = 8 * Pace.TABLE_STEP;
     private static final VarHandle STAMP;
 
     static {
@@ -52,24 +56,27 @@ final class Shard {
         }
     }
 
-    private final int stride;
+    private final Pages pages;
+    private final Pace pace;
+    private final boolean wide;
     private final int shardBits;
     private final long roomy;
     private final long[] aside = new long[HI + 1];
+    private final long[] moving = new long[HI + 1];
     private int asideSlot;
 
     private int stamp;
 
-    private long[] slots;
-    private int capacity;
+    private volatile Slots slots;
     private int size;
 
-    Shard(boolean wide, int shardBits, long maximumEntries) {
-        this.stride = wide ? 5 : 4;
+    Shard(Pages pages, Pace pace, boolean wide, int shardBits, long maximumEntries) {
+        this.pages = pages;
+        this.pace = pace;
+        this.wide = wide;
         this.shardBits = shardBits;
         this.roomy = (long) (maximumEntries / FULL_TABLE);
-        this.capacity = FEWEST_SLOTS;
-        this.slots = new long[capacity * stride];
+        this.slots = pages.blank();
     }
 
     static long hash(long hi, long lo, boolean wide) {
@@ -81,29 +88,34 @@ final class Shard {
     }
 
     int capacity() {
-        return capacity;
+        return slots.count();
     }
 
     long get(int slot, int field) {
-        return field == HI && stride < 5 ? 0 : slots[slot * stride + field];
+        return field == HI && !wide ? 0 : slots.get(slot, field);
     }
 
     boolean empty(int slot) {
-        return slots[slot * stride + ENDPOINT] == 0;
+        return slots.get(slot, ENDPOINT) == 0;
     }
 
     int next(int slot) {
-        return slot + 1 == capacity ? 0 : slot + 1;
+        return slots.next(slot);
     }
 
     /** The first slot that a key with this hash may be in. */
     int home(long hash) {
-        return home(hash, capacity);
+        return home(hash, capacity());
+    }
+
+    /** Where that slot is, for {@link Pages#prefetch}. */
+    int homePlace(long hash) {
+        return slots.place(home(hash));
     }
 
     /** The slot of a key, or that in which it would be; for the thread that writes. */
     int slot(long hash, long hi, long lo) {
-        return slot(slots, capacity, hash, hi, lo);
+        return slots.probe(home(hash), hi, lo);
     }
 
     /** Copies the slot of a key for a reader; whether there is one. Any thread. */
@@ -120,33 +132,29 @@ final class Shard {
 
     /** Writes what belongs to the key in a slot that {@link #slot} told. */
     void set(int slot, long version, long endpoint, long meta) {
-        int at = slot * stride;
         begin(slot);
-        slots[at + VERSION] = version;
-        slots[at + ENDPOINT] = endpoint;
-        slots[at + META] = meta;
+        Slots array = slots;
+        array.set(slot, VERSION, version);
+        array.set(slot, ENDPOINT, endpoint);
+        array.set(slot, META, meta);
         end();
     }
 
     /** Writes what changes most often, which no reader can see half of. */
     void setMeta(int slot, long meta) {
-        slots[slot * stride + META] = meta;
+        slots.set(slot, META, meta);
     }
 
-    /** Puts a key that is not there; its slot. Other shards have had as many as {@code likelySize} keys. */
-    int add(long hash, long hi, long lo, int likelySize) {
-        if (size + 1 > capacity * FULL) {
-            grow(likelySize);
-        }
-        int slot = slot(hash, hi, lo);
-        while (distance(home(hash), slot) > FAR && capacity < roomy) {
+    /** Puts a key for which {@link #slot} told a vacant slot; its slot. Other shards have had as many as {@code likelySize} keys. */
+    int add(int vacant, long hash, long hi, long lo, int likelySize) {
+        int slot = vacant;
+        while (size + 1 > capacity() * FULL || distance(home(hash), slot) > FAR && capacity() < roomy) {
             grow(likelySize);
             slot = slot(hash, hi, lo);
         }
-        int at = slot * stride;
-        slots[at + LO] = lo;
-        if (stride == 5) {
-            slots[at + HI] = hi;
+        slots.set(slot, LO, lo);
+        if (wide) {
+            slots.set(slot, HI, hi);
         }
         size++;
         return slot;
@@ -156,49 +164,37 @@ final class Shard {
     void remove(int slot) {
         int hole = slot;
         for (int at = next(slot); !empty(at); at = next(at)) {
-            int home = home(hash(get(at, HI), get(at, LO), stride == 5));
+            int home = home(hash(get(at, HI), get(at, LO), wide));
             if (distance(home, at) >= distance(hole, at)) {
                 begin(hole);
-                System.arraycopy(slots, at * stride, slots, hole * stride, stride);
+                slots.read(at, moving);
+                slots.write(hole, moving, 0);
                 end();
                 hole = at;
             }
         }
         begin(hole);
-        slots[hole * stride + ENDPOINT] = 0;
+        slots.set(hole, ENDPOINT, 0);
         end();
         size--;
     }
 
     /* A reader beside a writer that goes on could probe all of the array; its stamp has changed then. */
     private boolean copy(long hash, long hi, long lo, int changing, long[] into) {
-        long[] array = slots;
-        int count = array.length / stride;
-        int slot = home(hash, count);
-        for (int probes = 0; probes < count; probes++) {
-            long[] from = slot == changing ? aside : array;
-            int at = slot == changing ? 0 : slot * stride;
-            if (endsSearch(from, at, hi, lo)) {
-                into[VERSION] = from[at + VERSION];
-                into[ENDPOINT] = from[at + ENDPOINT];
-                into[META] = from[at + META];
+        Slots array = slots;
+        int slot = home(hash, array.count());
+        for (int probes = 0; probes < array.count(); probes++) {
+            if (slot == changing) {
+                System.arraycopy(aside, 0, into, 0, aside.length);
+            } else {
+                array.read(slot, into);
+            }
+            if (into[ENDPOINT] == 0 || into[LO] == lo && (!wide || into[HI] == hi)) {
                 return into[ENDPOINT] != 0;
             }
-            slot = slot + 1 == count ? 0 : slot + 1;
+            slot = array.next(slot);
         }
         return false;
-    }
-
-    private int slot(long[] array, int count, long hash, long hi, long lo) {
-        int slot = home(hash, count);
-        while (!endsSearch(array, slot * stride, hi, lo)) {
-            slot = slot + 1 == count ? 0 : slot + 1;
-        }
-        return slot;
-    }
-
-    private boolean endsSearch(long[] array, int at, long hi, long lo) {
-        return array[at + ENDPOINT] == 0 || array[at + LO] == lo && (stride == 4 || array[at + HI] == hi);
     }
 
     private int home(long hash, int count) {
@@ -206,30 +202,41 @@ final class Shard {
     }
 
     private int distance(int from, int to) {
-        return to >= from ? to - from : to - from + capacity;
+        return to >= from ? to - from : to - from + capacity();
     }
 
     private void grow(int likelySize) {
-        double grown = Math.max(capacity + 8, capacity * (stride == 5 ? GROWTH_WIDE : GROWTH));
+        Slots old = slots;
+        double grown = Math.max(old.count() + LEAST_GROWTH, old.count() * (wide ? GROWTH_WIDE : GROWTH));
         double likely = Math.min(roomy, likelySize / FULL + 1);
-        int larger = (int) Math.min(Integer.MAX_VALUE / stride, Math.max(grown, likely));
-        long[] next = new long[larger * stride];
-        for (int slot = 0; slot < capacity; slot++) {
-            if (!empty(slot)) {
-                long hash = hash(get(slot, HI), get(slot, LO), stride == 5);
-                int to = slot(next, larger, hash, get(slot, HI), get(slot, LO));
-                System.arraycopy(slots, slot * stride, next, to * stride, stride);
-            }
-        }
-        // A reader that meets the new array either sees all that is in it, or another stamp.
+        Slots larger = pages.take((int) Math.max(grown, likely));
+        rehash(old, larger);
+        slots = larger;
         advanceStamp(2);
-        slots = next;
-        capacity = larger;
+        pages.giveBack(old);
+    }
+
+    /* By bits rather than by probing, whose branches no processor predicts. */
+    private void rehash(Slots from, Slots to) {
+        int stride = Slots.stride(wide);
+        long[] page = new long[Pages.PAGE_SLOTS * stride];
+        BitSet taken = new BitSet(to.count());
+        for (int first = 0; first < from.count(); first += Pages.PAGE_SLOTS) {
+            for (long left = from.readPage(first, page); left != 0; left &= left - 1) {
+                int at = Long.numberOfTrailingZeros(left) * stride;
+                long hash = hash(wide ? page[at + HI] : 0, page[at + LO], wide);
+                int vacant = taken.nextClearBit(home(hash, to.count()));
+                int slot = vacant < to.count() ? vacant : taken.nextClearBit(0);
+                taken.set(slot);
+                to.write(slot, page, at);
+            }
+            pace.onProgress(first, first + Pages.PAGE_SLOTS, GROWTH_STEP);
+        }
     }
 
     /** Until {@link #end} readers see a slot as it is now. */
     void begin(int slot) {
-        System.arraycopy(slots, slot * stride, aside, 0, stride);
+        slots.read(slot, aside);
         asideSlot = slot;
         advanceStamp(1);
     }

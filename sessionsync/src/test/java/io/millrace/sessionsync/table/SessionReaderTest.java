@@ -15,7 +15,7 @@ class SessionReaderTest {
     @Test
     void seesNoMixtureOfSessionsWhileTheyMoveAboutInTheTable() {
         SessionTable table = new SessionTable(
-                TableShape.of(1, KeyKind.HASH128, 60_000, 0, 50_000), new Voids(), new HybridClock(), 1);
+                TableShape.of(1, KeyKind.HASH128, 60_000, 0, 50_000), new Voids(), new HybridClock(), 1, Pace.UNBROKEN);
         for (long key = 0; key < KEYS; key++) {
             table.assign(key, ~key, endpoint(key, 0), 0, TableRig.NOON);
         }

@@ -230,8 +230,8 @@ class SessionTableTest {
     @Test
     void costsNoMoreThanSixtyBytesASession() {
         for (KeyKind kind : new KeyKind[] {KeyKind.HASH64, KeyKind.HASH128}) {
-            SessionTable table =
-                    new SessionTable(TableShape.of(1, kind, 600_000, 0, 1_000_000), new Voids(), new HybridClock(), 1);
+            SessionTable table = new SessionTable(
+                    TableShape.of(1, kind, 600_000, 0, 1_000_000), new Voids(), new HybridClock(), 1, Pace.UNBROKEN);
             for (long i = 0; i < 300_000; i++) {
                 table.assign(kind.wide() ? Mix.of(-i) : 0, Mix.of(i), A, 0, TableRig.NOON);
             }

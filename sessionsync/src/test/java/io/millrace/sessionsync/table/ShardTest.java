@@ -2,8 +2,11 @@ package io.millrace.sessionsync.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ShardTest {
@@ -13,7 +16,7 @@ final class ShardTest {
     @Test
     void aWriterThatStandsStillInTheMiddleHidesNoKeyAndShowsNothingHalfDone() {
         Shard shard = crowded(0);
-        long[] seen = new long[Shard.HI + 1];
+        long[] seen = new long[Slots.HI + 1];
         for (long changing = 1; changing <= KEYS; changing++) {
             int slot = slot(shard, changing);
             shard.begin(slot);
@@ -46,8 +49,23 @@ final class ShardTest {
         assertThat(reading.join()).isZero();
     }
 
+    @Test
+    void whereverAGrowingShardGivesWayAllItsKeysAreFound() {
+        AtomicReference<Shard> growing = new AtomicReference<>();
+        List<Boolean> allFound = new ArrayList<>();
+        long[] seen = new long[Slots.HI + 1];
+        growing.set(newShard(() -> allFound.add(
+                LongStream.rangeClosed(1, growing.get().size()).allMatch(key -> isWhole(growing.get(), key, seen)))));
+        LongStream.rangeClosed(1, 3_000).forEach(key -> put(growing.get(), key, 0));
+        assertThat(allFound).hasSizeGreaterThan(20).containsOnly(true);
+    }
+
+    private static Shard newShard(Pace pace) {
+        return new Shard(new Pages(Slots.stride(true), TableMemory.OF_PROCESS, pace), pace, true, 0, 1_000);
+    }
+
     private static Shard crowded(int round) {
-        Shard shard = new Shard(true, 0, 1_000);
+        Shard shard = newShard(Pace.UNBROKEN);
         for (long key = 1; key <= KEYS; key++) {
             put(shard, passing(key, round), 0);
             put(shard, key, 0);
@@ -60,7 +78,7 @@ final class ShardTest {
     }
 
     private static int wrongAnswers(AtomicReference<Shard> current) {
-        long[] seen = new long[Shard.HI + 1];
+        long[] seen = new long[Slots.HI + 1];
         int wrong = 0;
         for (int i = 0; i < 3_000_000; i++) {
             wrong += isWhole(current.get(), 1 + i % KEYS, seen) ? 0 : 1;
@@ -70,15 +88,15 @@ final class ShardTest {
 
     private static boolean isWhole(Shard shard, long key, long[] seen) {
         return shard.find(hash(key), key, ~key, seen)
-                && seen[Shard.ENDPOINT] >>> 32 == key
-                && seen[Shard.VERSION] == seen[Shard.ENDPOINT]
-                && seen[Shard.META] == seen[Shard.ENDPOINT];
+                && seen[Slots.ENDPOINT] >>> 32 == key
+                && seen[Slots.VERSION] == seen[Slots.ENDPOINT]
+                && seen[Slots.META] == seen[Slots.ENDPOINT];
     }
 
     private static void put(Shard shard, long key, int round) {
         int slot = slot(shard, key);
         long value = key << 32 | round;
-        shard.set(shard.empty(slot) ? shard.add(hash(key), key, ~key, 0) : slot, value, value, value);
+        shard.set(shard.empty(slot) ? shard.add(slot, hash(key), key, ~key, 0) : slot, value, value, value);
     }
 
     private static int slot(Shard shard, long key) {

@@ -20,7 +20,11 @@ final class TableRig {
 
     TableRig(KeyKind kind, int origin, long maximumEntries) {
         this.table = new SessionTable(
-                new TableShape(1, kind, IDLE_MILLIS, ABSOLUTE_MILLIS, maximumEntries, 8), voids, clock, origin);
+                new TableShape(1, kind, IDLE_MILLIS, ABSOLUTE_MILLIS, maximumEntries, 8),
+                voids,
+                clock,
+                origin,
+                Pace.UNBROKEN);
         this.reader = table.newReader();
     }
 

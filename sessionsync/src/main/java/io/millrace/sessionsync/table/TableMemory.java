@@ -1,0 +1,60 @@
+package io.millrace.sessionsync.table;
+
+import java.lang.ref.Cleaner;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.LongBuffer;
+import java.util.function.IntFunction;
+
+/**
+ * The memory of tables: outside the heap, where the collector does not copy it, and beyond a limit in the heap.
+ *
+ * <p>Threading: any thread. Ownership: the collector frees a chunk when nobody can read it any more.
+ * <br>Why: docs/decisions/0030-sessions-lie-outside-the-heap.md
+ */
+final class TableMemory {
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    /** Half of the JVM's direct memory; sockets and files need some too. */
+    static final TableMemory OF_PROCESS = new TableMemory(maximumDirectBytes() / 2, ByteBuffer::allocateDirect);
+
+    private final IntFunction<ByteBuffer> allocateDirect;
+    private long leftBytes;
+
+    TableMemory(long limitBytes, IntFunction<ByteBuffer> allocateDirect) {
+        this.leftBytes = limitBytes;
+        this.allocateDirect = allocateDirect;
+    }
+
+    /** So many numbers, all 0. */
+    synchronized LongBuffer newChunk(int numbers) {
+        int bytes = numbers * Long.BYTES;
+        if (bytes <= leftBytes) {
+            try {
+                ByteBuffer direct = allocateDirect.apply(bytes);
+                leftBytes -= bytes;
+                CLEANER.register(direct, () -> onFreed(bytes));
+                return direct.order(ByteOrder.nativeOrder()).asLongBuffer();
+            } catch (OutOfMemoryError takenByOthers) {
+                // Each refusal costs a full collection and half a second.
+                leftBytes = 0;
+            }
+        }
+        return LongBuffer.allocate(numbers);
+    }
+
+    private synchronized void onFreed(int bytes) {
+        leftBytes += bytes;
+    }
+
+    /* The management beans know it too, but loading them would lengthen every start. Unless it is set, it is the size of the heap. */
+    private static long maximumDirectBytes() {
+        try {
+            return (long) Class.forName("jdk.internal.misc.VM")
+                    .getMethod("maxDirectMemory")
+                    .invoke(null);
+        } catch (ReflectiveOperationException notOpened) {
+            return Runtime.getRuntime().maxMemory();
+        }
+    }
+}
