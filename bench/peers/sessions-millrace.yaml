@@ -6,7 +6,7 @@ listeners:
 pools:
   - name: shop
     balance: round-robin
-    affinity: { table: { on: { cookie: session } } }
+    affinity: { table: { on: { cookie: session }, size: 12000000 } }
     zones: [ { name: z, endpoints: [ @BACKENDS@ ] } ]
   - name: game
     balance: round-robin

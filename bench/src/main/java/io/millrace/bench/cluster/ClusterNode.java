@@ -16,6 +16,7 @@ import io.millrace.sessionsync.table.TableShape;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +55,7 @@ public final class ClusterNode {
 
     private final Replication replication;
     private final Publisher publisher;
+    private long flooded;
 
     private ClusterNode(Replication replication) {
         this.replication = replication;
@@ -105,9 +107,10 @@ public final class ClusterNode {
                 assign(SessionKeys.valueOf(words[1]), number(words, 2), number(words, 3), number(words, 4));
             case "count" -> count(SessionKeys.valueOf(words[1]), number(words, 2), number(words, 3), number(words, 4));
             case "tell" -> tell(number(words, 1), number(words, 2), number(words, 3));
-            case "flood" -> flood(number(words, 1));
+            case "flood" -> flood(number(words, 1), FLOODED);
+            case "flood-new" -> flood(number(words, 1), Integer.MAX_VALUE);
             case "hear" -> hear(number(words, 1), number(words, 2));
-            case "heap" -> heap();
+            case "memory" -> memory();
             default -> throw new IllegalArgumentException("command: " + words[0]);
         };
     }
@@ -187,15 +190,15 @@ public final class ClusterNode {
         return "told";
     }
 
-    /** Binds the same clients to other endpoints all the time, as quickly as that is taken; how often. */
-    private String flood(int seconds) {
+    /** Binds so many clients in turn, each time to another endpoint, as quickly as that is taken; how many changes that were. */
+    private String flood(int seconds, int clients) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        long changes = 0;
+        long before = flooded;
         while (System.nanoTime() - end < 0) {
-            publish(SessionKeys.COOKIES, 1 + (int) (changes % FLOODED), 1 + changes / FLOODED);
-            changes++;
+            publish(SessionKeys.COOKIES, 1 + (int) (flooded % clients), 1 + flooded / clients);
+            flooded++;
         }
-        return Long.toString(changes);
+        return Long.toString(flooded - before);
     }
 
     /** How long after they were told clients are known here, see {@link Delays}. They are looked for in the order of their numbers. */
@@ -228,10 +231,13 @@ public final class ClusterNode {
                 .toString();
     }
 
-    /** The bytes of live objects. */
-    private static String heap() {
+    /** The bytes of live objects, and of buffers outside the heap. */
+    private static String memory() {
         System.gc();
+        long buffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
         return Long.toString(
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() + buffers);
     }
 }

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.commons.math3.stat.descriptive.DescriptiveStatistics;
 
 /**
@@ -19,7 +20,7 @@ import org.apache.commons.math3.stat.descriptive.DescriptiveStatistics;
 final class PeerTroubles {
     private static final int ROUNDS = 12;
     private static final int SECONDS = 3;
-    private static final int CLIENTS_PER_SECOND = 1_000;
+    private static final int CLIENTS_PER_SECOND = 4_000;
     private static final int SLOW_KILOBYTES_PER_SECOND = 10;
 
     /* Until then the compilers of all processes are at work. */
@@ -31,7 +32,8 @@ final class PeerTroubles {
         FLOODS,
         IS_SLOW,
         IS_FROZEN,
-        COMES_BACK
+        COMES_BACK,
+        FLOODS_WITH_NEW_SESSIONS
     }
 
     private final LabCluster cluster;
@@ -46,26 +48,31 @@ final class PeerTroubles {
         this.flooder = cluster.start(Takeover.HOSTS);
     }
 
-    /** Measures for some five minutes, and prints a table. */
+    /** Measures for some nine minutes, and prints two tables. */
     void print() throws IOException {
         settle();
         for (int i = 0; i < FLOODS_BEFORE; i++) {
-            serveInFlood();
+            serveInFlood("flood");
         }
-        changesPerSecond.clear();
         for (NodeProcess peer : List.of(flooder, takeover.node(2), takeover.node(3))) {
             peer.pin(1);
             peer.runLast();
         }
         takeover.clients().pin(0);
         takeover.node(1).pin(0);
+        printTable(this::round);
+        printTable(this::roundOfGrowth);
+    }
+
+    private void printTable(Supplier<Map<Peer, Double>> round) {
+        changesPerSecond.clear();
         List<Map<Peer, Double>> rounds = new ArrayList<>();
         for (int i = 0; i < ROUNDS; i++) {
-            rounds.add(round());
+            rounds.add(round.get());
         }
         System.out.println(
                 "| a peer | p99 in ms: median (least to most) | times that of the same round with all well |");
-        for (Peer peer : Peer.values()) {
+        for (Peer peer : rounds.get(0).keySet()) {
             printRow(peer, rounds);
         }
         System.out.printf(Locale.ROOT, "a flood had %,.0f changes a second%n", changesPerSecond.getMean());
@@ -76,7 +83,7 @@ final class PeerTroubles {
         Map<Peer, Double> millis = new EnumMap<>(Peer.class);
         settle();
         millis.put(Peer.IS_WELL, serve());
-        millis.put(Peer.FLOODS, serveInFlood());
+        millis.put(Peer.FLOODS, serveInFlood("flood"));
         cluster.lan().throttle(3, SLOW_KILOBYTES_PER_SECOND);
         millis.put(Peer.IS_SLOW, serve());
         cluster.lan().mend();
@@ -89,14 +96,23 @@ final class PeerTroubles {
         return millis;
     }
 
+    /* Each adds about a million sessions, so these come last. */
+    private Map<Peer, Double> roundOfGrowth() {
+        Map<Peer, Double> millis = new EnumMap<>(Peer.class);
+        settle();
+        millis.put(Peer.IS_WELL, serve());
+        millis.put(Peer.FLOODS_WITH_NEW_SESSIONS, serveInFlood("flood-new"));
+        return millis;
+    }
+
     /* Clients are served meanwhile whose times do not count: comparisons may still be under way. */
     private void settle() {
         LabCluster.await(flooder, state -> state.members() == Takeover.HOSTS && state.ready() && state.lag() == 0);
         serve();
     }
 
-    private double serveInFlood() {
-        flooder.tell("flood", SECONDS);
+    private double serveInFlood(String command) {
+        flooder.tell(command, SECONDS);
         double millis = serve();
         changesPerSecond.addValue(Double.parseDouble(flooder.answer()) / SECONDS);
         return millis;

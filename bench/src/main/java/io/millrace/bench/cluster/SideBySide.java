@@ -75,7 +75,7 @@ final class SideBySide {
         try (NodeProcess teacher = cluster.start(TEACHER);
                 NodeProcess learner = cluster.start(1)) {
             LabCluster.awaitTogether(List.of(teacher, learner));
-            return measure(learner, () -> Long.parseLong(learner.ask("heap")), from -> {
+            return measure(learner, () -> Long.parseLong(learner.ask("memory")), from -> {
                 teacher.ask("assign", keys, from, CLIENTS, 7);
                 LabCluster.awaitEqual(List.of(teacher, learner), from - 1 + CLIENTS);
             });
