@@ -7,7 +7,6 @@ import java.util.Set;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FRAG2;
 import org.jgroups.protocols.MERGE3;
-import org.jgroups.protocols.PerDestinationBundler;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.UFC;
@@ -92,7 +91,7 @@ final class Stack {
         tcp.setMaxLength(LONGEST_BYTES);
         tcp.logAcceptError(false);
         tcp.tcpNodelay(true).logDetails(false).enableSuspectEvents(true);
-        tcp.setBundler(new PerDestinationBundler().useSingleSenderThread(false));
+        tcp.setBundler(new PruningBundler());
         tcp.getThreadPool().setMaxThreads(MOST_THREADS);
         return tcp;
     }
