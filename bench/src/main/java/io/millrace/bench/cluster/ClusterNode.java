@@ -55,7 +55,7 @@ public final class ClusterNode {
 
     private final Replication replication;
     private final Publisher publisher;
-    private long flooded;
+    private long floodChanges;
 
     private ClusterNode(Replication replication) {
         this.replication = replication;
@@ -193,12 +193,12 @@ public final class ClusterNode {
     /** Binds so many clients in turn, each time to another endpoint, as quickly as that is taken; how many changes that were. */
     private String flood(int seconds, int clients) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        long before = flooded;
+        long before = floodChanges;
         while (System.nanoTime() - end < 0) {
-            publish(SessionKeys.COOKIES, 1 + (int) (flooded % clients), 1 + flooded / clients);
-            flooded++;
+            publish(SessionKeys.COOKIES, 1 + (int) (floodChanges % clients), 1 + floodChanges / clients);
+            floodChanges++;
         }
-        return Long.toString(flooded - before);
+        return Long.toString(floodChanges - before);
     }
 
     /** How long after they were told clients are known here, see {@link Delays}. They are looked for in the order of their numbers. */

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * HAProxy and Millrace, each as one of a pair: what it costs either to learn the same sessions from its peer.
  *
  * <p>Time is the processor time of the learner with all its threads, since other work on the machine does not lengthen that. Memory is
- * HAProxy's resident memory, and Millrace's live objects: what its heap needs besides does not grow with sessions. Bytes are those on the
+ * HAProxy's resident memory, and Millrace's live objects and buffers: what its heap needs besides does not grow with sessions. Bytes are those on the
  * cable, with all headers; Millrace's are encrypted.
  */
 final class SideBySide {

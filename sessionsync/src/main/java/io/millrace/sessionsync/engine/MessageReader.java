@@ -6,10 +6,11 @@ import java.io.IOException;
 import org.jgroups.util.ByteArrayDataInputStream;
 
 /**
- * Reads the messages of one connection, each whole before any of it is looked at. Long ones are read in steps, between which it gives way.
+ * The messages of one connection, each read whole before any of it is looked at. Long ones are read in steps, between which it gives way.
  *
  * <p>Threading: that of the connection. Ownership: a message is lent to its handler; the next one overwrites it.
- * <br>Limits: keeps {@value #KEPT_BYTES} bytes. Why: docs/decisions/0028-replication-gives-way.md
+ * <br>Limits: keeps {@value #KEPT_BYTES} bytes; a longer message has an array of its own.
+ * <br>Why: docs/decisions/0028-replication-gives-way.md
  */
 final class MessageReader {
 
@@ -20,7 +21,7 @@ final class MessageReader {
     static final int STEP_BYTES = 16 << 10;
 
     /** Signs of life, and the changes of a turn at up to some 70,000 a second, are shorter and never wait. */
-    static final int LONG_BYTES = 4 << 10;
+    static final int LONG_MESSAGE_BYTES = 4 << 10;
 
     /** What makes sense of a message, and copies what it keeps. */
     interface Handler {
@@ -36,7 +37,7 @@ final class MessageReader {
 
     /** Waits for {@code length} bytes and hands them on. Errors: those of the connection, and of the handler. */
     void read(DataInput connection, int length, Handler handler) throws Exception {
-        Pace pace = length < LONG_BYTES ? Pace.UNBROKEN : longMessages;
+        Pace pace = length < LONG_MESSAGE_BYTES ? Pace.UNBROKEN : longMessages;
         byte[] bytes = length <= KEPT_BYTES ? kept : new byte[length];
         pace.onTurn();
         for (int at = 0; at < length; at += STEP_BYTES) {

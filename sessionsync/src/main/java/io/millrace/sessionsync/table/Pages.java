@@ -10,6 +10,7 @@ import java.util.Arrays;
  * <br>Ownership: nothing is freed before the table is. Who reads slots that were given back sees wrong numbers, and comes to no other harm.
  */
 final class Pages {
+    /* No more, since Slots.readPage has a bit of one number for each slot. */
     static final int PAGE_BITS = 6;
     static final int PAGE_SLOTS = 1 << PAGE_BITS;
 
@@ -51,7 +52,7 @@ final class Pages {
     Slots take(int count) {
         int[] pages = new int[count + PAGE_SLOTS - 1 >>> PAGE_BITS];
         for (int i = 0; i < pages.length; i++) {
-            pages[i] = freeCount > 0 ? usedPage() : newPage();
+            pages[i] = freeCount > 0 ? recycledPage() : newPage();
             pace.onProgress(i, i + 1, CHUNK_SLOTS / PAGE_SLOTS);
         }
         return new Slots(chunks, pages, count, stride);
@@ -70,7 +71,7 @@ final class Pages {
         }
     }
 
-    /** Brings the slots at these places, and those just behind, into the processor's cache: reads that decide nothing wait for the memory together. */
+    /** Brings the slots at these places, and the two lines of two slots behind each, into the processor's cache: reads that decide nothing wait for the memory together. */
     void prefetch(int[] places, int count) {
         long sum = 0;
         for (int i = 0; i < count; i++) {
@@ -87,7 +88,7 @@ final class Pages {
         return (long) chunkCount * CHUNK_SLOTS * stride * Long.BYTES;
     }
 
-    private int usedPage() {
+    private int recycledPage() {
         int place = free[--freeCount];
         chunks[place >>> CHUNK_BITS].put(offset(place, stride), zeros);
         return place;

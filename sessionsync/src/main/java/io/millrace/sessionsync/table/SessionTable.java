@@ -381,6 +381,7 @@ public final class SessionTable {
         }
     }
 
+    /* The slot is that which the shard has just told for the key. */
     private Change put(int slot, long hash, long hi, long lo, long version, long endpoint, long meta, long nowNanos) {
         Shard shard = shard(hash);
         if (!shard.empty(slot)) {

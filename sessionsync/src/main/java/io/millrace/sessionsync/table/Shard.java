@@ -212,6 +212,7 @@ final class Shard {
         Slots larger = pages.take((int) Math.max(grown, likely));
         rehash(old, larger);
         slots = larger;
+        // It stays even: no slot is aside.
         advanceStamp(2);
         pages.giveBack(old);
     }

@@ -15,13 +15,13 @@ final class Slots {
     static final int HI = 4;
 
     private final LongBuffer[] chunks;
-    private final int[] pages;
+    private final int[] pagePlaces;
     private final int count;
     private final int stride;
 
-    Slots(LongBuffer[] chunks, int[] pages, int count, int stride) {
+    Slots(LongBuffer[] chunks, int[] pagePlaces, int count, int stride) {
         this.chunks = chunks;
-        this.pages = pages;
+        this.pagePlaces = pagePlaces;
         this.count = count;
         this.stride = stride;
     }
@@ -41,7 +41,7 @@ final class Slots {
 
     /** Where a slot is among all of the table. */
     int place(int slot) {
-        return pages[slot >>> Pages.PAGE_BITS] + (slot & Pages.PAGE_SLOTS - 1);
+        return pagePlaces[slot >>> Pages.PAGE_BITS] + (slot & Pages.PAGE_SLOTS - 1);
     }
 
     long get(int slot, int field) {
@@ -63,7 +63,7 @@ final class Slots {
         into[VERSION] = chunk.get(at + VERSION);
         into[ENDPOINT] = chunk.get(at + ENDPOINT);
         into[META] = chunk.get(at + META);
-        into[HI] = stride > HI ? chunk.get(at + HI) : 0;
+        into[HI] = wide() ? chunk.get(at + HI) : 0;
     }
 
     /** Copies the numbers of a slot in, which begin at {@code first}. */
@@ -75,7 +75,7 @@ final class Slots {
         chunk.put(at + VERSION, from[first + VERSION]);
         chunk.put(at + ENDPOINT, from[first + ENDPOINT]);
         chunk.put(at + META, from[first + META]);
-        if (stride > HI) {
+        if (wide()) {
             chunk.put(at + HI, from[first + HI]);
         }
     }
@@ -87,7 +87,7 @@ final class Slots {
         long occupied = 0;
         for (int i = 0; i < Pages.PAGE_SLOTS; i++) {
             long endpoint = into[i * stride + ENDPOINT];
-            occupied |= (endpoint | -endpoint) >>> 63 << i;
+            occupied |= (Long.signum(endpoint) & 1L) << i;
         }
         return occupied;
     }
@@ -101,13 +101,17 @@ final class Slots {
             int at = Pages.offset(place, stride);
             do {
                 if (chunk.get(at + ENDPOINT) == 0
-                        || chunk.get(at + LO) == lo && (stride == HI || chunk.get(at + HI) == hi)) {
+                        || chunk.get(at + LO) == lo && (!wide() || chunk.get(at + HI) == hi)) {
                     return slot;
                 }
                 at += stride;
                 slot = next(slot);
             } while ((slot & Pages.PAGE_SLOTS - 1) != 0);
         }
+    }
+
+    private boolean wide() {
+        return stride > HI;
     }
 
     private LongBuffer chunk(int place) {

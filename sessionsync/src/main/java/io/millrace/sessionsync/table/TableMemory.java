@@ -7,9 +7,10 @@ import java.nio.LongBuffer;
 import java.util.function.IntFunction;
 
 /**
- * The memory of tables: outside the heap, where the collector does not copy it, and beyond a limit in the heap.
+ * The memory of tables: outside the heap, where the collector does not copy it.
  *
  * <p>Threading: any thread. Ownership: the collector frees a chunk when nobody can read it any more.
+ * <br>Limits: once the limit is reached, or the JVM has refused, chunks lie in the heap until earlier ones are freed.
  * <br>Why: docs/decisions/0030-sessions-lie-outside-the-heap.md
  */
 final class TableMemory {

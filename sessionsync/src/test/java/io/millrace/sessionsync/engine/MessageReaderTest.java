@@ -42,7 +42,7 @@ final class MessageReaderTest {
 
     @Test
     void aShortMessageNeverWaits() throws Exception {
-        read(MessageReader.LONG_BYTES - 1, 0);
+        read(MessageReader.LONG_MESSAGE_BYTES - 1, 0);
         assertThat(done).containsExactly("handled");
     }
 

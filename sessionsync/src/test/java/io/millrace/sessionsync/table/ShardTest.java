@@ -2,6 +2,7 @@ package io.millrace.sessionsync.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,8 @@ final class ShardTest {
     }
 
     private static Shard newShard(Pace pace) {
-        return new Shard(new Pages(Slots.stride(true), TableMemory.OF_PROCESS, pace), pace, true, 0, 1_000);
+        TableMemory inHeap = new TableMemory(0, ByteBuffer::allocateDirect);
+        return new Shard(new Pages(Slots.stride(true), inHeap, pace), pace, true, 0, 1_000);
     }
 
     private static Shard crowded(int round) {
