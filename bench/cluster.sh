@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures a cluster of three nodes, each a process on a host of its own (a network namespace), and prints tables.
 #
-#   bench/cluster.sh                        everything, some fifteen minutes
+#   bench/cluster.sh                        everything, some twenty minutes
 #   bench/cluster.sh detection heal         a part of it: detection, delay, traffic, join, join-cookies, join-program,
 #                                           join-10m, heal, takeover, takeover-flows, peers, haproxy
 #
