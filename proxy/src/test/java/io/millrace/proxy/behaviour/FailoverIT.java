@@ -140,7 +140,7 @@ class FailoverIT {
     void anEndpointThatDiesWithMoreRequestsThanTheBudgetOfReplaysLosesNone() throws Exception {
         one.script(BackendScript.silent());
         List<RawClient> clients = new ArrayList<>();
-        try (TestNode node = http("retry-budget: { percent: 0, min: 3 }")) {
+        try (TestNode node = http("balance: round-robin", "retry-budget: { percent: 0, min: 3 }")) {
             for (int i = 0; i < 40; i++) {
                 clients.add(node.connect());
                 clients.get(i).send(GET);

@@ -101,6 +101,8 @@ class ProbesIT {
         backend.script(connection -> {
             if (check.startsWith("type: http")) {
                 connection.requestOrNull();
+            } else if (check.startsWith("type: tls")) {
+                connection.stream().read();
             }
             connection.send(answer.replace("~", "\r\n"));
             connection.halfClose();

@@ -108,8 +108,8 @@ class SpliceIT {
         left.end.random = random.split();
         right.end.random = random.split();
         begin();
-        CompletableFuture<Sum> sentLeft = left.sends(random.split(), 3_000_000);
-        CompletableFuture<Sum> sentRight = right.sends(random.split(), 3_000_000);
+        CompletableFuture<Sum> sentLeft = left.sends(random.split(), 3_000_000, 1);
+        CompletableFuture<Sum> sentRight = right.sends(random.split(), 3_000_000, 1);
         CompletableFuture<Sum> gotLeft = left.receives(random.split());
         CompletableFuture<Sum> gotRight = right.receives(random.split());
         assertThat(gotRight.get(30, TimeUnit.SECONDS))
@@ -221,7 +221,7 @@ class SpliceIT {
     void anEndBehindAFullSinkIsToldOnlyWhenAllHasLeft() throws Exception {
         begin();
         onLoop(() -> left.end.socket.splice(right.end.socket, Long.MAX_VALUE));
-        CompletableFuture<Sum> sent = left.sends(random.split(), 64 << 20);
+        CompletableFuture<Sum> sent = left.sends(random.split(), 64 << 20, BUFFER_BYTES);
         Await.until("the sink full", () -> {
             boolean[] full = {false};
             onLoop(() -> full[0] = right.end.socket.unsentBytes() > 0);
@@ -376,7 +376,8 @@ class SpliceIT {
             }
         }
 
-        CompletableFuture<Sum> sends(SplittableRandom random, int bytes) {
+        /** In pieces of {@code leastBytes} or more; a few small ones in a row end a splice. */
+        CompletableFuture<Sum> sends(SplittableRandom random, int bytes, int leastBytes) {
             return CompletableFuture.supplyAsync(
                     () -> {
                         CRC32 crc = new CRC32();
@@ -385,8 +386,8 @@ class SpliceIT {
                         try {
                             while (left > 0) {
                                 random.nextBytes(chunk);
-                                int length =
-                                        Math.min(left, 1 + random.nextInt(random.nextInt(8) == 0 ? 100 : chunk.length));
+                                int piece = 1 + random.nextInt(random.nextInt(8) == 0 ? 100 : chunk.length);
+                                int length = Math.min(left, Math.max(leastBytes, piece));
                                 client.getOutputStream().write(chunk, 0, length);
                                 crc.update(chunk, 0, length);
                                 left -= length;
