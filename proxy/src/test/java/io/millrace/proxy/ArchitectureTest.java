@@ -39,6 +39,7 @@ class ArchitectureTest {
             "admin",
             "admin.report",
             "node",
+            "drill",
             "decision",
             "otlp",
             "metrics",
