@@ -63,6 +63,7 @@ class ArchitectureTest {
             "balance",
             "session",
             "upstream",
+            "egress",
             "proxyprotocol",
             "tls",
             "socket",

@@ -30,6 +30,7 @@ public enum Errno {
     EAGAIN(11),
     ENOMEM(12),
     EACCES(13),
+    ENODEV(19),
     ENFILE(23),
     EMFILE(24),
     ENOSPC(28),

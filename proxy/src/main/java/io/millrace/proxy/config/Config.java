@@ -32,10 +32,12 @@ public record Config(
         TracingConfig tracing,
         HaConfig ha,
         GtmConfig gtm,
-        LogConfig log) {
+        LogConfig log,
+        List<LinkConfig> links) {
     public Config {
         listeners = List.copyOf(listeners);
         pools = List.copyOf(pools);
         alarms = List.copyOf(alarms);
+        links = List.copyOf(links);
     }
 }

@@ -88,7 +88,7 @@ public final class ConfigReader {
             YamlTree.refuseNoBreakSpace(text, reading);
         }
         if (reading.clean()) {
-            return new Valid(ConfigSpec.build(values), kept, reading.warnings());
+            return new Valid(ConfigSpec.build(values, reading), kept, reading.warnings());
         }
         return values == null
                 ? new Invalid(reading.problems())

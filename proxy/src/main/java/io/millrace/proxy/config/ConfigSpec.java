@@ -64,7 +64,21 @@ final class ConfigSpec {
             "tracing", TelemetrySpec.TRACING, "none", "Distributed tracing (W3C traceparent), with requests as spans");
 
     static final Section ROOT = new Section(
-            List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, GTM, ALARMS, CLUSTER, HA, METRICS, TRACING),
+            List.of(
+                    NODE,
+                    LOG,
+                    ADMIN,
+                    LIMITS,
+                    DNS,
+                    LinkSpec.LINKS,
+                    LISTENERS,
+                    POOLS,
+                    GTM,
+                    ALARMS,
+                    CLUSTER,
+                    HA,
+                    METRICS,
+                    TRACING),
             Map.of(
                     "$schema",
                     "https://json-schema.org/draft/2020-12/schema",
@@ -101,7 +115,7 @@ final class ConfigSpec {
     }
 
     /** The configuration of values without a problem. */
-    static Config build(Values root) {
+    static Config build(Values root, Reading reading) {
         List<ListenerConfig> listeners = root.items(LISTENERS).stream()
                 .map(l -> ListenerSpec.build(l.value()))
                 .toList();
@@ -136,7 +150,8 @@ final class ConfigSpec {
                 TelemetrySpec.tracingOrNull(root.of(TRACING)),
                 HaSpec.build(root.of(HA)),
                 root.says(GTM) ? root.of(GTM).build(names) : null,
-                LogSpec.build(root.of(LOG)));
+                LogSpec.build(root.of(LOG)),
+                LinkSpec.build(root, reading));
     }
 
     /** The pools of a listener's routes and of its authentication services. */

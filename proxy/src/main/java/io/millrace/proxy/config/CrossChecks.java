@@ -43,6 +43,7 @@ final class CrossChecks {
         said(listeners, ListenerSpec.ACCESS).forEach(access -> AccessSpec.check(access, reading));
         Values node = root.of(ConfigSpec.NODE);
         new PoolChecks(reading).check(pools, node == null ? null : node.of(NodeSpec.ZONE));
+        LinkRules.check(root, reading);
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
         HaSpec.check(root, reading);

@@ -23,7 +23,7 @@ final class HaSpec {
             "an IP address with an optional prefix length, such as 192.0.2.10/24";
     private static final String AS_EXPECTED = "an AS number 1.." + MAX_AS;
 
-    private static final ScalarType<InetAddress> IP = Scalars.text(
+    static final ScalarType<InetAddress> IP = Scalars.text(
                     IP_EXPECTED, MAX_ADDRESS_LENGTH, IP_FORM, text -> unicast(text, IP_EXPECTED))
             .expanding(Variables.Scope.ANYWHERE);
     private static final ScalarType<Long> AS_NUMBER = new ScalarType<>(
@@ -42,7 +42,7 @@ final class HaSpec {
                     MAX_ITEMS),
             "Virtual IP addresses. Listeners can bind them while another node holds them");
 
-    private static final Key<String> INTERFACE = Key.required(
+    static final Key<String> INTERFACE = Key.required(
             "interface",
             Scalars.text("a network interface such as eth0", 15, "[A-Za-z0-9_][A-Za-z0-9_.-]*", text -> text)
                     .expanding(Variables.Scope.ANYWHERE),

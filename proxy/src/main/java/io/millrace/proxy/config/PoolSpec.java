@@ -86,7 +86,7 @@ final class PoolSpec {
             "endpoints",
             ListType.of("endpoints", ENDPOINT, 1, ConfigSpec.MAX_ENDPOINTS),
             "Backend servers, each an address or a mapping of these keys");
-    private static final Section ZONE = new Section(List.of(ZONE_NAME, ROLE, TIER, STATE, ENDPOINTS))
+    private static final Section ZONE = new Section(List.of(ZONE_NAME, ROLE, TIER, STATE, ViaSpec.OF_ZONE, ENDPOINTS))
             .withDefaults(DependentDefault.when(zone -> zone.of(TIER) != null && zone.of(TIER) > 0, ROLE, Role.BACKUP));
 
     static final Key<String> NAME =
@@ -155,6 +155,7 @@ final class PoolSpec {
                             ConnectionPolicySpec.CONNECT_RETRY,
                             ConnectionPolicySpec.CLOSE_ON_DOWN,
                             TcpKeepaliveSpec.OF_POOL,
+                            ViaSpec.OF_POOL,
                             ZONES,
                             POOL_ENDPOINTS),
                     Map.of(
@@ -234,7 +235,7 @@ final class PoolSpec {
                 .map(Located::value)
                 .map(endpoint -> endpoint(pool, endpoint, zoneState))
                 .toList();
-        return new ZoneConfig(zone.of(ZONE_NAME), zone.of(ROLE), tier(zone), endpoints);
+        return new ZoneConfig(zone.of(ZONE_NAME), zone.of(ROLE), tier(zone), endpoints, ViaSpec.build(pool, zone));
     }
 
     private static EndpointConfig endpoint(Values pool, Values endpoint, AdminState zoneState) {

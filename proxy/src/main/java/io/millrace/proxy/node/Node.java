@@ -6,6 +6,7 @@ import io.millrace.proxy.accesslog.AccessLog;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.egress.Links;
 import io.millrace.proxy.health.NodeHealth;
 import io.millrace.proxy.listener.Admission;
 import io.millrace.proxy.loop.ConnectionOrder;
@@ -57,6 +58,7 @@ public final class Node {
     private final NodeTls tls;
     private final NodeLogs logs;
     private final NodeListeners listeners;
+    private final NodeLinks links;
     private final NodeGtm gtm;
     private final NodeSessions sessions;
     private final Collectors collectors;
@@ -97,6 +99,7 @@ public final class Node {
         decisions = new NodeDecisions(config, health);
         tls = new NodeTls(health);
         logs = new NodeLogs(count);
+        links = new NodeLinks(workers.all());
         listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener());
         gtm = new NodeGtm(
                 health,
@@ -202,6 +205,7 @@ public final class Node {
     /** Prepares the remaining parts, then switches to the new configuration. Nothing after the last prepare fails. */
     private synchronized void apply(ConfigChange change, NodeTls.Material material, Map<String, AccessLog> accessLogs)
             throws NodeReloadException {
+        change.prepare(links);
         change.prepare(listeners);
         change.prepare(gtm);
         // Must stay last: session tables that it drops cannot be restored.
@@ -213,6 +217,7 @@ public final class Node {
         poolsInForce = hostNames.apply(next);
         Pools nextPools = before.pools()
                 .next(poolsInForce, next.node().zone(), material.tls().pools(), material.cookieSecrets(), nextSessions);
+        links.attach(next, nextPools);
         health.apply(nextPools.all(), next.alarms());
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
@@ -237,6 +242,7 @@ public final class Node {
         poolsInForce = next;
         Pools nextPools =
                 before.pools().next(next, config.node().zone(), before.tls().pools());
+        links.attach(config, nextPools);
         health.apply(nextPools.all(), config.alarms());
         snapshot = Snapshot.of(config, nextPools, before.tls(), before.told());
         listeners.refreshSettings();
@@ -336,6 +342,11 @@ public final class Node {
     /** How all endpoints stand, and what changed lately. Threading: any thread but a worker. */
     public NodeHealth health() {
         return health;
+    }
+
+    /** The links to backends. Threading: any thread. */
+    public Links links() {
+        return links.links();
     }
 
     Workers workers() {

@@ -8,6 +8,7 @@ import io.millrace.proxy.config.Localhost;
 import io.millrace.proxy.config.PoolTlsConfig;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.egress.EndpointLinks;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.socket.FallbackUdpLink;
 import io.millrace.proxy.socket.Sockets;
@@ -82,6 +83,7 @@ public final class Endpoint {
     private final Traffic traffic;
     private final Tally tally = new Tally();
     private volatile boolean retired;
+    private volatile EndpointLinks links;
     private final int[] timesGone;
     private final IdleUpstreams[] idle;
     private final BusyUpstreams[] busy;
@@ -132,6 +134,15 @@ public final class Endpoint {
 
     public InetSocketAddress address() {
         return identity.address();
+    }
+
+    /** Null if connections follow the default routes. */
+    public EndpointLinks linksOrNull() {
+        return links;
+    }
+
+    public void links(EndpointLinks next) {
+        links = next;
     }
 
     /** Where a connection goes when {@link #address} refuses it; null for all endpoints but {@code localhost}. */

@@ -1,0 +1,71 @@
+package io.millrace.proxy.config;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.Node;
+
+/** The key {@code via} of a zone or pool. One name or a list of names is short for {@code primary}. */
+@NullMarked
+final class ViaSpec implements ValueType<Values> {
+    private static final int MAX_LINKS = 16;
+
+    static final Key<List<Located<String>>> PRIMARY =
+            Key.required("primary", names(1), "Links that share new connections by bandwidth");
+    static final Key<List<Located<String>>> BACKUP =
+            Key.optional("backup", names(0), "none", "Links that are used only when no primary link works");
+    private static final Section SECTION = new Section(List.of(PRIMARY, BACKUP));
+
+    static final Key<Values> OF_ZONE = Key.optional(
+            "via",
+            new ViaSpec(),
+            "the pool's via",
+            "Links to the zone's endpoints: one name, a list of primary links, or a mapping of these keys");
+    static final Key<Values> OF_POOL = Key.optional(
+            "via", new ViaSpec(), "the default routes", "Links for endpoints, and for zones without their own via");
+
+    private ViaSpec() {}
+
+    private static ListType<String> names(int min) {
+        return new ListType<>("links", Scalars.name("a link"), min, MAX_LINKS, true);
+    }
+
+    /** The setting that applies to a zone; null if there is none or it was refused. */
+    static @Nullable Values of(Values pool, Values zone) {
+        return zone.says(OF_ZONE) ? zone.of(OF_ZONE) : pool.of(OF_POOL);
+    }
+
+    static ViaConfig build(Values pool, Values zone) {
+        Values via = of(pool, zone);
+        return via == null ? ViaConfig.NONE : new ViaConfig(values(via, PRIMARY), values(via, BACKUP));
+    }
+
+    private static List<String> values(Values via, Key<List<Located<String>>> key) {
+        return via.items(key).stream().map(Located::value).toList();
+    }
+
+    @Override
+    public Values read(Node node, String path, Reading reading) {
+        if (NodeKind.mapping(node)) {
+            return SECTION.read(node, path, reading);
+        }
+        List<Located<String>> names = PRIMARY.type().read(node, path, reading);
+        return new Values(Map.of(PRIMARY.name(), new Located<>(names, Spot.of(node, path))));
+    }
+
+    @Override
+    public String expected() {
+        return PRIMARY.type().expected() + ", or " + SECTION.expected();
+    }
+
+    @Override
+    public Map<String, Object> schema() {
+        return ConfigSchema.anyOf(PRIMARY.type().schema(), SECTION.schema());
+    }
+
+    @Override
+    public Section section() {
+        return SECTION;
+    }
+}

@@ -1,0 +1,88 @@
+package io.millrace.proxy.egress;
+
+import io.millrace.proxy.config.LinkConfig;
+import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.socket.ByteCounts;
+import io.millrace.proxy.socket.SocketBinding;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A configured link with its counters. A reload keeps the object as long as the name stays. Threading: any thread. */
+@NullMarked
+public final class Link {
+    private final List<ByteCounts> bytesByWorker;
+    private final LongAdder connections = new LongAdder();
+    private final LongAdder connects = new LongAdder();
+    private final LongAdder connectFailures = new LongAdder();
+    private volatile LinkConfig config;
+
+    Link(LinkConfig config, int workers) {
+        this.config = config;
+        this.bytesByWorker = Stream.generate(ByteCounts::new).limit(workers).toList();
+    }
+
+    public String name() {
+        return config.name();
+    }
+
+    public LinkConfig config() {
+        return config;
+    }
+
+    void configure(LinkConfig next) {
+        config = next;
+    }
+
+    /** One binding for each source address that can reach {@code destination}; empty if the address family differs. */
+    public List<SocketBinding> bindings(InetAddress destination) {
+        LinkConfig current = config;
+        return current.sources().isEmpty()
+                ? List.of(binding(current, null))
+                : current.sourcesFor(destination).stream()
+                        .map(source -> binding(current, source))
+                        .toList();
+    }
+
+    private static SocketBinding binding(LinkConfig link, @Nullable InetAddress source) {
+        LinkConfig.Setting<String> device = link.device();
+        LinkConfig.Setting<Integer> mark = link.mark();
+        return new SocketBinding(source, device == null ? null : device.value(), mark == null ? 0 : mark.value());
+    }
+
+    /** Only {@code worker} may add to them. */
+    public ByteCounts bytes(Worker worker) {
+        return bytesByWorker.get(worker.index());
+    }
+
+    /** TCP and UDP payload, with TLS records and without probes. */
+    public long sentBytes() {
+        return bytesByWorker.stream().mapToLong(ByteCounts::sent).sum();
+    }
+
+    public long receivedBytes() {
+        return bytesByWorker.stream().mapToLong(ByteCounts::received).sum();
+    }
+
+    /** Open TCP connections and UDP flows, including connects in progress. */
+    public LongAdder connections() {
+        return connections;
+    }
+
+    /** Connect attempts and new UDP flows. */
+    public LongAdder connects() {
+        return connects;
+    }
+
+    public LongAdder connectFailures() {
+        return connectFailures;
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.proxy.socket;
+
+import io.netty.channel.Channel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.nio.AbstractNioChannel;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The source address, interface and firewall mark of an outgoing TCP or UDP socket. Apply it before the socket connects.
+ *
+ * <p>The source port is left to {@code connect} (IP_BIND_ADDRESS_NO_PORT), so that one port serves many destinations.
+ *
+ * @param source null if the kernel chooses
+ * @param device null for any interface
+ * @param mark 0 for none
+ */
+@NullMarked
+public record SocketBinding(
+        @Nullable InetAddress source, @Nullable String device, int mark) {
+
+    private static final int LEVEL_IP = 0;
+    private static final int IP_BIND_ADDRESS_NO_PORT = 24;
+    private static final int LEVEL_SOCKET = 1;
+    private static final int SO_BINDTODEVICE = 25;
+    private static final int SO_MARK = 36;
+
+    /** Applies this to a channel of any transport, registered or not. The channel then connects without a local address. */
+    public void apply(Channel channel) throws IOException {
+        if (channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket) {
+            apply(socket);
+        } else {
+            apply((NetworkChannel) ((AbstractNioChannel) channel).unsafe().ch());
+        }
+    }
+
+    public void apply(Socket socket) throws IOException {
+        setOptions(socket);
+        if (source != null) {
+            socket.bind(new InetSocketAddress(source, 0));
+        }
+    }
+
+    /** Throws what applying this to a new socket throws. Nothing is sent. */
+    public void verify() throws IOException {
+        try (SocketChannel trial = SocketChannel.open()) {
+            apply(trial);
+        }
+    }
+
+    /** The JDK has none of the options. Without Netty's native library, only the source address can be set. */
+    private void apply(NetworkChannel channel) throws IOException {
+        int descriptor = Epoll.isAvailable() ? NioDescriptors.of(channel) : NioDescriptors.UNKNOWN;
+        if (descriptor != NioDescriptors.UNKNOWN) {
+            setOptions(new Socket(descriptor));
+        } else if (device != null || mark != 0) {
+            throw new IOException("needs Linux, Netty's native library and the Java options of bin/millrace");
+        }
+        if (source != null) {
+            channel.bind(new InetSocketAddress(source, 0));
+        }
+    }
+
+    private void setOptions(Socket socket) throws IOException {
+        if (mark != 0) {
+            socket.setIntOpt(LEVEL_SOCKET, SO_MARK, mark);
+        }
+        if (device != null) {
+            socket.setRawOpt(
+                    LEVEL_SOCKET, SO_BINDTODEVICE, ByteBuffer.wrap(device.getBytes(StandardCharsets.US_ASCII)));
+        }
+        if (source != null) {
+            socket.setIntOpt(LEVEL_IP, IP_BIND_ADDRESS_NO_PORT, 1);
+        }
+    }
+}
