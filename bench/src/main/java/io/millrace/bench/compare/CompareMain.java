@@ -41,6 +41,9 @@ public final class CompareMain implements Callable<Integer> {
     private final MillraceOptions millraces = new MillraceOptions();
 
     @Mixin
+    private final PeerOptions peers = new PeerOptions();
+
+    @Mixin
     private final SettingsOptions settings = new SettingsOptions();
 
     @Mixin
@@ -167,6 +170,11 @@ public final class CompareMain implements Callable<Integer> {
                     throw new CannotCompare("--contenders: \"" + name
                             + "\" (expected: millrace, haproxy, nginx, undertow, vertx, reactor-netty)");
             }
+        }
+        all.addAll(peers.contenders());
+        if (all.stream().map(Contender::name).distinct().count() < all.size()) {
+            throw new CannotCompare("two contenders have the same name: "
+                    + all.stream().map(Contender::name).toList());
         }
         return all;
     }

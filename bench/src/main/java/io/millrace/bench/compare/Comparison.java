@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The order in which everything is measured: studies of running proxies first, all proxies up, round by round, study by study, contender by
@@ -44,9 +46,10 @@ final class Comparison {
         contenders.forEach(Contender::prepare);
         try (Server backend = lab.startBackend()) {
             progress.accept("backend runs as process " + backend.pid());
-            if (!onRunning.isEmpty()) {
-                measureRunning(onRunning);
-            }
+            Map<Boolean, List<Study.OnRunning>> byProduction = onRunning.stream()
+                    .collect(Collectors.partitioningBy(study -> study.door().isProduction()));
+            measureRunning(byProduction.get(true), lab::startProduction);
+            measureRunning(byProduction.get(false), contender -> lab.start(contender, lab.backendPort(), ""));
             for (int round = 1; round <= lab.settings().rounds(); round++) {
                 measureFresh(onFresh, round);
             }
@@ -57,12 +60,12 @@ final class Comparison {
         return studies.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private void measureRunning(List<Study.OnRunning> wanted) {
+    private void measureRunning(List<Study.OnRunning> wanted, Function<Contender, Server> start) {
         Map<Contender, Server> servers = new LinkedHashMap<>();
         try {
             for (Contender contender : contenders) {
                 if (wanted.stream().anyMatch(study -> study.suits(contender))) {
-                    servers.put(contender, lab.start(contender, lab.backendPort(), ""));
+                    servers.put(contender, start.apply(contender));
                 }
             }
             wanted.forEach(study -> warmUp(study, servers));
@@ -82,6 +85,7 @@ final class Comparison {
             if (study.suits(contender)) {
                 progress.accept("warming up " + contender.name() + " for " + study.name());
                 study.warmUp(lab, contender, server);
+                lab.discardLogs(contender);
             }
         });
     }
@@ -101,6 +105,7 @@ final class Comparison {
             if (study.suits(contender)) {
                 double loadAverage = Machine.loadAverage();
                 record(study, contender, round, study.measure(lab, server), loadAverage);
+                lab.discardLogs(contender);
             }
         });
     }

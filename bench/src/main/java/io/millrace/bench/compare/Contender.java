@@ -34,6 +34,11 @@ interface Contender {
      */
     Server start(Lab lab, int backendPort, String jvmOptions);
 
+    /** Starts a process with the configuration of the production workload; only for those that have {@link Door#PRODUCTION}. */
+    default Server startProduction(Lab lab) {
+        throw new CannotCompare(name() + " has no configuration for the production workload");
+    }
+
     /** True when it can take traffic for that door. */
     default boolean has(Door door) {
         return doors().contains(door.plain());

@@ -1,6 +1,7 @@
 package io.millrace.bench.compare;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  */
 final class Lab implements AutoCloseable {
     private static final int LOCK_OFFSET = 2;
+    private static final int PRODUCTION_OFFSET = 3;
     private static final int DOORS_OFFSET = 10;
 
     /** The files that the backend serves, by name and size: those that the targets name. */
@@ -49,7 +51,7 @@ final class Lab implements AutoCloseable {
      * @param tree the folder that holds {@code bench/peers}
      * @param proxyCore the processor that the proxies have for themselves
      * @param loadCore the processor of load generator and backend
-     * @param firstPort the first of the ports that are used: ten, and eight for each contender
+     * @param firstPort the first of the ports that are used: ten, and ten for each contender
      */
     Lab(Settings settings, Path tree, int proxyCore, int loadCore, int firstPort) {
         this.settings = settings;
@@ -95,6 +97,11 @@ final class Lab implements AutoCloseable {
         return firstPort;
     }
 
+    /** The port of the eight endpoints of the production workload, on 127.0.0.1 to 127.0.0.8. */
+    int productionPort() {
+        return firstPort + PRODUCTION_OFFSET;
+    }
+
     int loadCore() {
         return loadCore;
     }
@@ -108,7 +115,15 @@ final class Lab implements AutoCloseable {
     Server startBackend() {
         Path files = file("files");
         FILES.forEach((name, bytes) -> writeRandom(files, name, bytes));
-        Path configuration = fill("backend.conf", "backend", backendPort(), Map.of());
+        Path configuration = fill(
+                "backend.conf",
+                "backend",
+                backendPort(),
+                Map.of(
+                        "PRODUCTION_BACKEND",
+                        Integer.toString(productionPort()),
+                        "BODY",
+                        "0123456789abcdef".repeat(128)));
         List<String> command = List.of("nginx", "-c", configuration.toString());
         return launch("backend", loadCore, command, Map.of(), Map.of(Door.HTTP, backendPort()))
                 .awaitOpen(START_SECONDS);
@@ -131,6 +146,7 @@ final class Lab implements AutoCloseable {
         Map<String, String> values = new HashMap<>(own);
         ports(contender, Set.of(Door.values())).forEach((door, port) -> values.put(door.name(), port.toString()));
         values.put("BACKEND", Integer.toString(backendPort));
+        values.put("NAME", contender);
         values.put("WORK", work.toString());
         values.put("FILES", file("files").toString());
         values.put("LOG", accessLog ? "log stdout format raw local0\n  option httplog" : "no log");
@@ -156,7 +172,27 @@ final class Lab implements AutoCloseable {
 
     /** Starts a contender and waits until it listens. */
     Server start(Contender contender, int backendPort, String jvmOptions) {
-        Server server = contender.start(this, backendPort, jvmOptions);
+        return awaitReady(contender, contender.start(this, backendPort, jvmOptions));
+    }
+
+    /** Starts a contender for the production workload and waits until it listens. */
+    Server startProduction(Contender contender) {
+        return awaitReady(contender, contender.startProduction(this));
+    }
+
+    /** Empties the access logs of a contender, which would otherwise grow by gigabytes and be written to disk during the runs of others. */
+    void discardLogs(Contender contender) {
+        for (String suffix : List.of(".log", "-access.log", "-stream.log")) {
+            try (RandomAccessFile log =
+                    new RandomAccessFile(file(contender.name() + suffix).toFile(), "rw")) {
+                log.setLength(0);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private Server awaitReady(Contender contender, Server server) {
         try {
             server.awaitOpen(START_SECONDS);
             noteReady(contender, server);

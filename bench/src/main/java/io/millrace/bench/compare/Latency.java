@@ -126,7 +126,8 @@ final class Latency implements Study.OnRunning {
     }
 
     private Traffic traffic(Lab lab) {
-        return Traffic.of(kind, lab.settings().connections());
+        Traffic traffic = Traffic.of(kind, lab.settings().connections());
+        return door.isProduction() ? traffic.sending(BrowserRequest.varied()) : traffic;
     }
 
     @Override

@@ -47,7 +47,8 @@ record Millrace(String name, Path tree, String java, String flags, String transp
 
     @Override
     public Set<Door> doors() {
-        Set<Door> doors = EnumSet.of(Door.HTTP, Door.TCP, Door.TCP_HALF_CLOSE, Door.H2, Door.TLS);
+        Set<Door> doors = EnumSet.of(
+                Door.HTTP, Door.TCP, Door.TCP_HALF_CLOSE, Door.H2, Door.TLS, Door.PRODUCTION, Door.PRODUCTION_TLS);
         if (hasPolicies()) {
             doors.add(Door.POLICIES);
         }
@@ -79,17 +80,23 @@ record Millrace(String name, Path tree, String java, String flags, String transp
 
     @Override
     public Server start(Lab lab, int backendPort, String jvmOptions) {
+        return launch(lab, "millrace.yaml", backendPort, jvmOptions, Door.select(doors(), false));
+    }
+
+    @Override
+    public Server startProduction(Lab lab) {
+        return launch(lab, "production-millrace.yaml", lab.productionPort(), "", Door.select(doors(), true));
+    }
+
+    private Server launch(Lab lab, String template, int backendPort, String jvmOptions, Set<Door> doors) {
         Map<String, String> environment = new HashMap<>();
         environment.put("MILLRACE_JVM_OPTS", (flags + " " + jvmOptions).trim());
         if (!java.isEmpty()) {
             environment.put("MILLRACE_JAVA", java);
         }
         Path file = lab.fill(
-                "millrace.yaml",
-                name,
-                backendPort,
-                Map.of("TRANSPORT", transport, "IF_POLICIES", hasPolicies() ? "" : "#"));
+                template, name, backendPort, Map.of("TRANSPORT", transport, "IF_POLICIES", hasPolicies() ? "" : "#"));
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
-        return lab.launchProxy(name, command, environment, doors());
+        return lab.launchProxy(name, command, environment, doors);
     }
 }

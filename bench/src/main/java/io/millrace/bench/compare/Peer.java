@@ -1,22 +1,26 @@
 package io.millrace.bench.compare;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** A peer from the packages of the system: a program with a configuration of {@code bench/peers}. */
-record Peer(String name, String configuration, Function<Path, List<String>> command, List<String> versionCommand)
-        implements Contender {
+/**
+ * A build of HAProxy or nginx, with a configuration of {@code bench/peers}.
+ *
+ * @param program a path, or a name on the PATH
+ */
+record Peer(String name, Kind kind, String program) implements Contender {
+    static final Peer HAPROXY = new Peer("haproxy", Kind.HAPROXY, "haproxy");
+    static final Peer NGINX = new Peer("nginx", Kind.NGINX, "nginx");
 
-    static final Peer HAPROXY = new Peer(
-            "haproxy",
-            "haproxy.cfg",
-            file -> List.of("haproxy", "-db", "-f", file.toString()),
-            List.of("haproxy", "-v"));
-    static final Peer NGINX =
-            new Peer("nginx", "nginx.conf", file -> List.of("nginx", "-c", file.toString()), List.of("nginx", "-v"));
+    enum Kind {
+        HAPROXY,
+        NGINX
+    }
 
     @Override
     public Side side() {
@@ -30,14 +34,49 @@ record Peer(String name, String configuration, Function<Path, List<String>> comm
 
     @Override
     public String version() {
-        return Commands.firstLine(Path.of("."), name + " of unknown version", versionCommand.toArray(String[]::new))
+        return Commands.firstLine(Path.of("."), name + " of unknown version", program, "-v")
                 .replaceAll(" - .*", "")
                 .replace("nginx version: ", "");
     }
 
     @Override
     public Server start(Lab lab, int backendPort, String jvmOptions) {
-        Path file = lab.fill(configuration, name, backendPort, Map.of());
-        return lab.launchProxy(name, command.apply(file), Map.of(), doors());
+        return launch(lab, "", backendPort, Door.select(doors(), false));
+    }
+
+    @Override
+    public Server startProduction(Lab lab) {
+        return launch(lab, "production-", lab.productionPort(), Door.select(doors(), true));
+    }
+
+    private Server launch(Lab lab, String templatePrefix, int backendPort, Set<Door> doors) {
+        List<String> command = switch (kind) {
+            case HAPROXY -> {
+                Path file = lab.fill(templatePrefix + "haproxy.cfg", name, backendPort, Map.of());
+                yield List.of(program, "-db", "-f", file.toString());
+            }
+            case NGINX -> {
+                Map<String, String> own = Map.of("LOAD_STREAM", loadStreamModule());
+                Path file = lab.fill(templatePrefix + "nginx.conf", name, backendPort, own);
+                // Some builds default to a group "nobody", which Debian lacks. Without root, nginx ignores the
+                // directive.
+                yield List.of(program, "-e", "stderr", "-g", "user root;", "-c", file.toString());
+            }
+        };
+        return lab.launchProxy(name, command, Map.of(), doors);
+    }
+
+    /** The directive that loads the stream module of this nginx; empty if it has no such file, as when the module is built in. */
+    private String loadStreamModule() {
+        String build = Commands.output(10, List.of(program, "-V"));
+        Path module = Path.of(buildOption(build, "prefix", "/usr/local/nginx"))
+                .resolve(buildOption(build, "modules-path", "modules"))
+                .resolve("ngx_stream_module.so");
+        return Files.exists(module) ? "load_module " + module + ";" : "";
+    }
+
+    private static String buildOption(String build, String name, String otherwise) {
+        Matcher option = Pattern.compile("--" + name + "=(\\S+)").matcher(build);
+        return option.find() ? option.group(1) : otherwise;
     }
 }

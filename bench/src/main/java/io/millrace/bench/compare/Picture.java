@@ -22,7 +22,7 @@ final class Picture {
     private static final int VALUE_WIDTH = 150;
 
     /** Bars that would be longer are cut here; their values tell. */
-    private static final double LONGEST = 1.5;
+    private static final double LONGEST = 2;
 
     private static final List<String> COLOURS =
             List.of("#0b6e99", "#b0b7bd", "#7f8a93", "#e0a458", "#c97b63", "#8e9aaf", "#6a994e", "#bc6c25");

@@ -30,6 +30,7 @@ record Settings(
     @Override
     public String toString() {
         return connections + " connections, runs of " + seconds + " s after " + warmupSeconds
-                + " s of warm-up, access logs " + (accessLogs ? "on" : "off");
+                + " s of warm-up, access logs "
+                + (accessLogs ? "on" : "off (always on for production and varied requests)");
     }
 }

@@ -5,6 +5,13 @@ import java.util.List;
 /** Everything that can be measured, in the order of the tables. Another workload is one entry more. */
 final class Studies {
     private static final List<Study> ALL = List.of(
+            new ProductionStudy("production-http1", "Production, HTTP/1.1", ProductionStudy.HTTP1, false),
+            new ProductionStudy("production-tls", "Production, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, false),
+            new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false),
+            new ProductionStudy("varied-http1", "Varied requests, HTTP/1.1", ProductionStudy.HTTP1, true),
+            new ProductionStudy("varied-tls", "Varied requests, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, true),
+            new ProductionStudy("varied-h2", "Varied requests, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, true),
+            new Latency("production-latency", "Varied requests at a fixed rate", Door.PRODUCTION, "http1"),
             new Throughput("http-keep-alive", "HTTP/1.1, keep-alive", Door.HTTP, "/", false, 1),
             new Throughput(
                     "http-policies",

@@ -13,8 +13,17 @@ import java.util.Set;
 /** The programs that a comparison needs; it installs none. */
 final class Tools {
     /** Program to the Debian package that has it. */
-    private static final Map<String, String> PACKAGES =
-            Map.of("wrk", "wrk", "nginx", "nginx-light", "haproxy", "haproxy", "taskset", "util-linux");
+    private static final Map<String, String> PACKAGES = Map.of(
+            "wrk",
+            "wrk",
+            "h2load",
+            "nghttp2-client",
+            "nginx",
+            "nginx-light",
+            "haproxy",
+            "haproxy",
+            "taskset",
+            "util-linux");
 
     private static final String NGINX_STREAM = "libnginx-mod-stream";
     private static final Path NGINX_STREAM_FILE = Path.of("/usr/lib/nginx/modules/ngx_stream_module.so");
@@ -23,8 +32,10 @@ final class Tools {
 
     /** Errors: {@link CannotCompare} says what to install. */
     static void requireFor(List<Contender> contenders) {
-        Set<String> programs = new LinkedHashSet<>(List.of("taskset", "wrk", "nginx"));
-        contenders.stream().map(Contender::name).filter(PACKAGES::containsKey).forEach(programs::add);
+        Set<String> programs = new LinkedHashSet<>(List.of("taskset", "wrk", "h2load", "nginx"));
+        if (contenders.contains(Peer.HAPROXY)) {
+            programs.add("haproxy");
+        }
         List<String> missing = new ArrayList<>();
         programs.stream()
                 .filter(program -> !isOnPath(program))

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 
 /**
  * A lane of several requests at a time on one HTTP/2 connection. It is open as soon as the server's SETTINGS are there.
@@ -18,7 +19,7 @@ import java.util.Locale;
  * GOAWAY what is under way ends, and the next request opens another connection.
  */
 final class Http2Lane extends Lane {
-    private final Http2Headers request;
+    private final Supplier<Http2Headers> requests;
     private final int streamsAsked;
     private final boolean secured;
     private final IntObjectMap<Pending> pending = new IntObjectHashMap<>();
@@ -40,20 +41,20 @@ final class Http2Lane extends Lane {
         }
     }
 
-    Http2Lane(LaneOwner owner, Dialer dialer, InetAddress source, Http2Headers request, int streams) {
+    Http2Lane(LaneOwner owner, Dialer dialer, InetAddress source, Supplier<Http2Headers> requests, int streams) {
         super(owner, dialer, source);
-        this.request = request;
+        this.requests = requests;
         this.streamsAsked = streams;
         this.secured = dialer.isSecured();
     }
 
-    static Http2Headers request(LoadOptions options) {
+    static Http2Headers request(LoadOptions options, String path, List<String> fields) {
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("GET")
                 .scheme(options.tls() ? "https" : "http")
                 .authority(options.host())
-                .path(options.path());
-        for (String field : options.headers()) {
+                .path(path);
+        for (String field : fields) {
             int colon = field.indexOf(':');
             headers.add(
                     field.substring(0, colon).trim().toLowerCase(Locale.ROOT),
@@ -110,7 +111,7 @@ final class Http2Lane extends Lane {
     }
 
     private void write(long dueNanos) {
-        int stream = wire.send(request);
+        int stream = wire.send(requests.get());
         if (stream < 0) {
             owner().failed(dueNanos, ErrorKind.PROTOCOL);
             onGoAway();

@@ -5,28 +5,27 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** The same HTTP/1.1 GET again and again. */
+/** One HTTP/1.1 GET after another. */
 final class HttpDialog implements Dialog {
-    private final ByteBuf request;
+    private final Supplier<ByteBuf> requests;
     private final HttpAnswer answer;
     private final boolean keeps;
 
-    /** @param request stays with the caller */
-    HttpDialog(ByteBuf request, byte[] line, boolean keeps) {
-        this.request = request;
+    /** @param requests gives buffers that stay with the caller */
+    HttpDialog(Supplier<ByteBuf> requests, byte[] line, boolean keeps) {
+        this.requests = requests;
         this.answer = new HttpAnswer(line);
         this.keeps = keeps;
     }
 
     /** The bytes of a request, in memory that needs no release. */
-    static ByteBuf request(LoadOptions options) {
-        StringBuilder text =
-                new StringBuilder("GET " + options.path() + " HTTP/1.1\r\nHost: " + options.host() + "\r\n");
+    static ByteBuf request(LoadOptions options, String path, List<String> headers) {
+        StringBuilder text = new StringBuilder("GET " + path + " HTTP/1.1\r\nHost: " + options.host() + "\r\n");
         if (!options.kind().keepsConnections()) {
             text.append("Connection: close\r\n");
         }
-        List<String> headers = options.headers();
         headers.forEach(header -> text.append(header).append("\r\n"));
         byte[] bytes = text.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
         return Unpooled.wrappedBuffer(
@@ -36,7 +35,7 @@ final class HttpDialog implements Dialog {
     @Override
     public ByteBuf next() {
         answer.begin();
-        return request.retainedDuplicate();
+        return requests.get().retainedDuplicate();
     }
 
     @Override

@@ -20,8 +20,9 @@ final class LaneMaker {
 
     List<Lane> lanes(LaneOwner owner) {
         if (options.kind() == Kind.HTTP2) {
-            Http2Headers request = Http2Lane.request(options);
-            return each(source -> new Http2Lane(owner, dialer, source, request, options.streams()));
+            Supplier<Http2Headers> requests = new RequestVariants<>(
+                    options.path(), options.headers(), (path, headers) -> Http2Lane.request(options, path, headers));
+            return each(source -> new Http2Lane(owner, dialer, source, requests, options.streams()));
         }
         Supplier<Dialog> dialogs = options.kind().isTcp() ? this::newEcho : httpDialogs();
         return each(source -> new ByteLane(owner, dialer, source, dialogs.get()));
@@ -35,9 +36,10 @@ final class LaneMaker {
     }
 
     private Supplier<Dialog> httpDialogs() {
-        ByteBuf request = HttpDialog.request(options);
+        Supplier<ByteBuf> requests = new RequestVariants<>(
+                options.path(), options.headers(), (path, headers) -> HttpDialog.request(options, path, headers));
         byte[] line = new byte[HttpAnswer.MOST_LINE_BYTES];
-        return () -> new HttpDialog(request, line, options.kind().keepsConnections());
+        return () -> new HttpDialog(requests, line, options.kind().keepsConnections());
     }
 
     private interface One {

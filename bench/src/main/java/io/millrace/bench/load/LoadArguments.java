@@ -49,7 +49,8 @@ final class LoadArguments {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "'NAME: VALUE'",
-            description = "a further field of HTTP requests, may be repeated; Host replaces the target's name")
+            description = "a further field of HTTP requests, may be repeated; Host replaces the target's name."
+                    + " Here and in --path, {random:N} stands for N characters that differ between requests")
     private List<String> headers = new ArrayList<>();
 
     @Option(names = "--rate", paramLabel = "N", description = "requests per second, due at even distances")

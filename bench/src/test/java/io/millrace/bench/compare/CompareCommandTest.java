@@ -27,7 +27,7 @@ class CompareCommandTest {
     void namesAStudyThatDoesNotExist() {
         assertThatThrownBy(() -> Studies.named(List.of("start", "speed")))
                 .isInstanceOf(CannotCompare.class)
-                .hasMessageStartingWith("--studies: \"speed\" (expected: http-keep-alive, ");
+                .hasMessageStartingWith("--studies: \"speed\" (expected: production-http1, ");
     }
 
     @Test

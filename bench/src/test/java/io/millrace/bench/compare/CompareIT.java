@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("timing")
 class CompareIT {
     private static final List<String> STUDIES = List.of(
+            "production-h2",
             "http-keep-alive",
             "tcp-connect",
             "tcp-half-close",

@@ -112,7 +112,7 @@ class SummaryTest {
         assertThat(text)
                 .contains("2026-11-22, cpu, 2 processors, 1000 MiB, kernel 6.1.")
                 .contains(
-                        "Medians of 2 rounds; 64 connections, runs of 6 s after 15 s of warm-up, access logs off; settings unknown. Load")
+                        "Medians of 2 rounds; 64 connections, runs of 6 s after 15 s of warm-up, access logs off (always on for production and varied requests); settings unknown. Load")
                 .contains("Errors of nginx, round 2: {timeout=3}");
     }
 

@@ -1,0 +1,45 @@
+package io.millrace.bench.compare;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** The load generator {@code h2load}: a closed loop of HTTP/1.1 or HTTP/2 on one thread. */
+@NullMarked
+record H2load(int core) {
+    private static final Pattern REQUESTS = Pattern.compile("(\\d+) succeeded, (\\d+) failed");
+
+    Load run(Traffic traffic, BrowserRequest request, int port, int seconds) {
+        List<String> command = new ArrayList<>(List.of(
+                "h2load",
+                "--clients=" + traffic.connections(),
+                "--max-concurrent-streams=" + traffic.streams(),
+                "--duration=" + seconds,
+                "--tls13-ciphers=TLS_AES_128_GCM_SHA256"));
+        if (traffic.kind().equals("http1")) {
+            command.add("--h1");
+        }
+        command.addAll(request.headerOptions());
+        command.add((traffic.tls() ? "https" : "http") + "://127.0.0.1:" + port + request.path());
+        return parse(Commands.output(seconds + 30L, Commands.pinned(core, command)), seconds);
+    }
+
+    /** Reads the summary of h2load, whose failed requests include those with a status of 400 or more. */
+    static Load parse(String output, int seconds) {
+        Matcher requests = REQUESTS.matcher(output);
+        if (!requests.find()) {
+            throw new CannotCompare("h2load printed no request counts:\n" + output);
+        }
+        long succeeded = Long.parseLong(requests.group(1));
+        long failed = Long.parseLong(requests.group(2));
+        Map<String, Long> errors = new LinkedHashMap<>();
+        if (failed > 0) {
+            errors.put("failed", failed);
+        }
+        return new Load(succeeded, succeeded, seconds, errors, Map.of());
+    }
+}
