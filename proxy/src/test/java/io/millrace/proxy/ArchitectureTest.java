@@ -40,6 +40,7 @@ class ArchitectureTest {
             "admin.report",
             "node",
             "drill",
+            "capacity",
             "decision",
             "otlp",
             "metrics",

@@ -106,6 +106,15 @@ public final class AnswerSet {
         }
     }
 
+    /** The part of the clients that use the member at {@code index}, if they pick evenly from an answer. */
+    double share(int index) {
+        int weighted = weightTotals.length;
+        double perAnswer = index < weighted
+                ? (double) members.get(index).weight() / weightTotals[weighted - 1]
+                : (double) rotatedPerAnswer / (data.length - weighted);
+        return perAnswer / answerSize();
+    }
+
     private int answerSize() {
         return Math.min(1, weightTotals.length) + rotatedPerAnswer;
     }

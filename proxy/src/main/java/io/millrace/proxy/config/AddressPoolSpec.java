@@ -61,7 +61,9 @@ final class AddressPoolSpec {
             GtmDefaults.ANSWER.within("gtm"),
             GtmDefaults.MAX_ADDRESSES.within("gtm"),
             GtmDefaults.MIN_AVAILABLE.within("gtm"),
-            HEALTH_CHECK));
+            HEALTH_CHECK,
+            CapacitySpec.OF_ADDRESS_POOL,
+            CapacitySpec.DEMAND));
 
     /** What policies need to know of a pool, even of one that has a problem. */
     record Declared(String name, int line, boolean hostNames) {}
@@ -72,6 +74,8 @@ final class AddressPoolSpec {
     private final Map<String, Declared> declared = new LinkedHashMap<>();
     private final List<AddressPool> pools = new ArrayList<>();
     private final Map<String, FileRef> caFiles = new LinkedHashMap<>();
+    private final Map<String, Workload> capacities = new LinkedHashMap<>();
+    private final Map<String, Workload> demands = new LinkedHashMap<>();
     private int addressCount;
 
     AddressPoolSpec(Values gtm, Reading reading) {
@@ -104,6 +108,14 @@ final class AddressPoolSpec {
         return caFiles;
     }
 
+    Map<String, Workload> capacities() {
+        return capacities;
+    }
+
+    Map<String, Workload> demands() {
+        return demands;
+    }
+
     void add(Located<Values> item) {
         Values pool = item.value();
         List<Located<Values>> addresses = CrossChecks.present(pool.items(ADDRESSES));
@@ -125,6 +137,8 @@ final class AddressPoolSpec {
         }
         if (reading.clean()) {
             pools.add(build(pool, addresses));
+            capacities.computeIfAbsent(pool.of(NAME), name -> pool.of(CapacitySpec.OF_ADDRESS_POOL));
+            demands.computeIfAbsent(pool.of(NAME), name -> pool.of(CapacitySpec.DEMAND));
         }
     }
 

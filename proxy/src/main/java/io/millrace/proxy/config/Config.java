@@ -33,6 +33,7 @@ public record Config(
         HaConfig ha,
         GtmConfig gtm,
         LogConfig log,
+        CapacityConfig capacity,
         List<LinkConfig> links) {
     public Config {
         listeners = List.copyOf(listeners);

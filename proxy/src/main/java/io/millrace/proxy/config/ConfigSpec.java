@@ -151,6 +151,7 @@ final class ConfigSpec {
                 HaSpec.build(root.of(HA)),
                 root.says(GTM) ? root.of(GTM).build(names) : null,
                 LogSpec.build(root.of(LOG)),
+                CapacitySpec.build(root),
                 LinkSpec.build(root, reading));
     }
 

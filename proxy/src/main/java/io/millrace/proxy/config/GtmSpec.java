@@ -68,6 +68,8 @@ final class GtmSpec implements ValueType<GtmSpec.Parsed> {
             List<Located<InetSocketAddress>> binds,
             List<AddressPool> pools,
             Map<String, FileRef> caFiles,
+            Map<String, Workload> capacities,
+            Map<String, Workload> demands,
             List<GtmService> services) {
 
         GtmConfig build(NamePolicy names) {
@@ -120,7 +122,8 @@ final class GtmSpec implements ValueType<GtmSpec.Parsed> {
         List<Located<InetSocketAddress>> binds = gtm.says(BIND)
                 ? CrossChecks.present(gtm.items(BIND))
                 : List.of(new Located<>(Addresses.bind().ofText(":" + DNS_PORT), Spot.of(node, path)));
-        return new Parsed(gtm, binds, pools.pools(), pools.caFiles(), services.services());
+        return new Parsed(
+                gtm, binds, pools.pools(), pools.caFiles(), pools.capacities(), pools.demands(), services.services());
     }
 
     @Override

@@ -53,7 +53,7 @@ final class PoolSpec {
     private static final Key<Integer> RETRY_MIN =
             Key.withDefault("min", Scalars.whole(0, 1000), "3", "Concurrent retries that are always allowed");
 
-    private static final Key<AdminState> STATE = Key.withDefault(
+    static final Key<AdminState> STATE = Key.withDefault(
             "state",
             Scalars.oneOf(AdminState.class),
             "ready",
@@ -67,8 +67,9 @@ final class PoolSpec {
             Key.required("address", new EndpointAddressType(), "Address or host name and port of the backend server");
     static final Key<Integer> WEIGHT =
             Key.withDefault("weight", Scalars.whole(0, 256), "1", "Relative share of traffic; 0 for no new traffic");
-    private static final ShortForm<InetSocketAddress> ENDPOINT =
-            new ShortForm<>(new Section(List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT)), ADDRESS);
+    private static final ShortForm<InetSocketAddress> ENDPOINT = new ShortForm<>(
+            new Section(List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT, CapacitySpec.OF_ENDPOINT)),
+            ADDRESS);
 
     static final Key<String> ZONE_NAME = Key.required("name", Scalars.name("a zone"), "Zone name, unique in its pool");
     static final Key<Role> ROLE = Key.withDefault(
@@ -86,7 +87,8 @@ final class PoolSpec {
             "endpoints",
             ListType.of("endpoints", ENDPOINT, 1, ConfigSpec.MAX_ENDPOINTS),
             "Backend servers, each an address or a mapping of these keys");
-    private static final Section ZONE = new Section(List.of(ZONE_NAME, ROLE, TIER, STATE, ViaSpec.OF_ZONE, ENDPOINTS))
+    private static final Section ZONE = new Section(
+                    List.of(ZONE_NAME, ROLE, TIER, STATE, CapacitySpec.OF_ZONE, ViaSpec.OF_ZONE, ENDPOINTS))
             .withDefaults(DependentDefault.when(zone -> zone.of(TIER) != null && zone.of(TIER) > 0, ROLE, Role.BACKUP));
 
     static final Key<String> NAME =

@@ -63,6 +63,7 @@ public final class Node {
     private final NodeSessions sessions;
     private final Collectors collectors;
     private final NodeMeters nodeMeters;
+    private final NodeCapacity capacity;
     private volatile Snapshot snapshot;
     private volatile InForce inForce;
 
@@ -110,6 +111,7 @@ public final class Node {
                 Descriptors.probes(freeDescriptors));
         sessions = new NodeSessions(node.name(), count);
         collectors = new Collectors(node.name(), this::meters);
+        capacity = new NodeCapacity(this);
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
@@ -347,6 +349,11 @@ public final class Node {
     /** The links to backends. Threading: any thread. */
     public Links links() {
         return links.links();
+    }
+
+    /** Peak demand, and what would happen if something were lost. Threading: any thread but a worker. */
+    public NodeCapacity capacity() {
+        return capacity;
     }
 
     Workers workers() {

@@ -1,0 +1,103 @@
+package io.millrace.healthcheck.pool;
+
+import io.millrace.healthcheck.Ejection;
+import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.tier.Mode;
+import io.millrace.healthcheck.tier.Selection;
+import io.millrace.healthcheck.tier.Supply;
+import io.millrace.healthcheck.tier.TierPolicy;
+import io.millrace.healthcheck.tier.TierSelection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Predicts where a pool's traffic would go if some members were DOWN. It runs the pool's own tier selection, last resort
+ * and lanes on a copy of its members, and changes nothing. Slow starts count as finished.
+ *
+ * <p>Threading: any thread.
+ */
+@NullMarked
+public final class RoutingForecast {
+    private RoutingForecast() {}
+
+    /**
+     * Returns each member's share of the new traffic, in the order of {@code status}. All are 0 if nobody may serve.
+     *
+     * @param plan the pool's policies; its members are ignored
+     */
+    public static double[] shares(PoolPlan plan, PoolStatus status, Predicate<MemberPlan> lost) {
+        List<List<Member>> present = tiers(status, member -> false);
+        TierSelection tierSelection = new TierSelection(plan.tiers());
+        if (status.heldBack()) {
+            keepHolds(tierSelection, plan.tiers(), status.selection(), supplies(present));
+        }
+        LastResortSelection lastResort = new LastResortSelection();
+        if (status.selection().parts().size() == present.size()) {
+            // Only to record the tier that serves now.
+            lastResort.apply(plan.tiers().lastResort(), status.selection(), present);
+        }
+        List<List<Member>> tiers = tiers(status, lost);
+        Selection selection =
+                lastResort.apply(plan.tiers().lastResort(), tierSelection.select(supplies(tiers), 0), tiers);
+        return Lanes.of(plan, tiers, selection, 0).shares(status.members().size());
+    }
+
+    /** A tier that waits for its failback gets no more than it has now, unless no other tier can take the traffic. */
+    private static void keepHolds(
+            TierSelection tierSelection, TierPolicy policy, Selection now, List<Supply> supplies) {
+        if (now.mode() != Mode.NORMAL || now.parts().size() != supplies.size()) {
+            return;
+        }
+        tierSelection.apply(withManualFailback(policy));
+        for (int tier = 0; tier < supplies.size(); tier++) {
+            int parts = now.parts().get(tier);
+            if (tierSelection.select(supplies, 0).parts().get(tier) > parts) {
+                tierSelection.hold(tier, parts);
+            }
+        }
+    }
+
+    private static TierPolicy withManualFailback(TierPolicy policy) {
+        return new TierPolicy(
+                policy.overprovisioning(),
+                policy.minAvailable(),
+                policy.holdDown(),
+                policy.rampStepPercent(),
+                policy.rampInterval(),
+                true,
+                policy.panicPercent(),
+                policy.preferLocal(),
+                policy.lastResort());
+    }
+
+    private static List<List<Member>> tiers(PoolStatus status, Predicate<MemberPlan> lost) {
+        List<List<Member>> tiers = new ArrayList<>();
+        for (int index = 0; index < status.members().size(); index++) {
+            MemberStatus known = status.members().get(index);
+            MemberPlan plan = known.plan();
+            Member member = new Member(plan, index, lost.test(plan) ? Health.DOWN : known.health(), false, 0);
+            if (known.ejection() != Ejection.NONE) {
+                member.judge(known.ejection(), known.ejectedBecause());
+            }
+            member.combine(false, 0);
+            while (tiers.size() <= plan.tier()) {
+                tiers.add(new ArrayList<>());
+            }
+            tiers.get(plan.tier()).add(member);
+        }
+        return tiers;
+    }
+
+    private static List<Supply> supplies(List<List<Member>> tiers) {
+        List<Supply> supplies = new ArrayList<>();
+        for (List<Member> tier : tiers) {
+            Supply.Tally tally = new Supply.Tally();
+            tier.forEach(member -> tally.add(
+                    member.tierAvailability(), member.health(), member.plan().weight(), 100));
+            supplies.add(tally.supply());
+        }
+        return supplies;
+    }
+}

@@ -1,0 +1,25 @@
+package io.millrace.proxy.capacity;
+
+import io.millrace.gtm.answer.AnswerTable;
+import io.millrace.healthcheck.pool.PoolPlan;
+import io.millrace.healthcheck.pool.PoolStatus;
+import io.millrace.proxy.config.CapacityConfig;
+import io.millrace.proxy.config.PoolConfig;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a prediction starts from.
+ *
+ * @param dns null without a traffic manager
+ */
+@NullMarked
+public record Situation(List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand) {
+    /**
+     * A pool with its health and overrides. All three list the same endpoints in the same order.
+     *
+     * @param config with addresses in place of host names
+     */
+    public record PoolState(PoolConfig config, PoolPlan plan, PoolStatus status) {}
+}
