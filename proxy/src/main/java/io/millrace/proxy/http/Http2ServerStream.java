@@ -146,7 +146,7 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
             return text;
         }
         RequestText text = http.requestText();
-        text.begin(rules.maxHeadBytes(), rules.maxFields());
+        text.begin(http.takeRequestHead(connection.headRules()), rules.maxHeadBytes(), rules.maxFields());
         return text;
     }
 
@@ -161,7 +161,11 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
         grpc = text.grpc();
         callNanos = text.callNanos();
         toHead = text.head();
-        switch (text.verdict(endStream)) {
+        RequestText.Verdict verdict = text.verdict(endStream);
+        if (verdict != RequestText.Verdict.SOUND) {
+            http.giveBack(text.takeHead());
+        }
+        switch (verdict) {
             case SOUND -> onText(text, endStream);
             case TOO_LARGE -> refuse(Refusal.HEAD_TOO_LARGE);
             case CONNECT -> refuse(Refusal.CONNECT_METHOD);
@@ -170,9 +174,9 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
     }
 
     private void onText(RequestText text, boolean endStream) {
-        RequestHead head = http.takeRequestHead(connection.headRules());
         tunnelled = text.tunnel();
-        text.writeTo(head, endStream, tunnelled ? websocketKey() : null);
+        text.complete(endStream, tunnelled ? websocketKey() : null);
+        RequestHead head = text.takeHead();
         Progress progress = head.advance();
         worker.memory().noteGrowth(OBJECT_BYTES + head.heldBytes());
         if (progress == Progress.COMPLETE) {

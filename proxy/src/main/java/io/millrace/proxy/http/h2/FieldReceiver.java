@@ -1,10 +1,13 @@
 package io.millrace.proxy.http.h2;
 
-import io.netty.util.AsciiString;
+import io.millrace.proxy.http.wire.HeaderLine;
 
 /** Who takes the fields of one block, in their order, as they are decompressed. Threading: the connection's worker. */
 public interface FieldReceiver {
 
-    /** A pseudo-field or field. Errors: what is wrong with it is kept, and told when the block is complete. */
-    void field(AsciiString name, AsciiString value);
+    /**
+     * A pseudo-field or field. Ownership: valid during the call only. Errors: what is wrong with it is kept, and told when the block is
+     * complete.
+     */
+    void field(HeaderLine line);
 }

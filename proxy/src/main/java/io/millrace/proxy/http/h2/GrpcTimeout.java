@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.netty.util.AsciiString;
+import io.millrace.proxy.http.wire.HeaderLine;
 import java.util.concurrent.TimeUnit;
 
 /** The time that a client of gRPC gives its call. Spec: gRPC over HTTP/2, "Timeout": up to 8 digits and a unit. */
@@ -14,15 +14,17 @@ final class GrpcTimeout {
     private GrpcTimeout() {}
 
     /** The nanoseconds that the value of a grpc-timeout field stands for; {@link #NONE} for one that is malformed. */
-    static long nanos(AsciiString value) {
-        int digits = value.length() - 1;
-        TimeUnit unit = digits < 1 || digits > MOST_DIGITS ? null : unitOrNull(value.charAt(digits));
+    static long nanos(HeaderLine line) {
+        byte[] b = line.bytes();
+        int from = line.valueStart();
+        int digits = line.valueLength() - 1;
+        TimeUnit unit = digits < 1 || digits > MOST_DIGITS ? null : unitOrNull(b[from + digits]);
         if (unit == null) {
             return NONE;
         }
         long amount = 0;
         for (int i = 0; i < digits; i++) {
-            int digit = value.charAt(i) - '0';
+            int digit = b[from + i] - '0';
             if (digit < 0 || digit > 9) {
                 return NONE;
             }
@@ -31,7 +33,7 @@ final class GrpcTimeout {
         return unit.toNanos(amount);
     }
 
-    private static TimeUnit unitOrNull(char letter) {
+    private static TimeUnit unitOrNull(byte letter) {
         return switch (letter) {
             case 'H' -> TimeUnit.HOURS;
             case 'M' -> TimeUnit.MINUTES;

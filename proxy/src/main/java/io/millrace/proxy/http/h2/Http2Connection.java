@@ -40,7 +40,7 @@ public final class Http2Connection implements SocketHandler, FrameSink {
     /** The heap of a connection with its owner, decoder and flood counters. */
     private static final int OBJECT_BYTES = 3 * 1024;
 
-    private static final FieldReceiver NOBODY = (name, value) -> {};
+    private static final FieldReceiver NOBODY = line -> {};
 
     private final Worker worker;
     private final TcpSocket socket;
@@ -594,7 +594,7 @@ public final class Http2Connection implements SocketHandler, FrameSink {
 
     private void onBlockOfOpen(Http2Stream stream, ByteBuf compressed) throws Http2Error {
         if (stream.remoteEnded || blockDependsOnItself) {
-            decoder.decode(blockStream, compressed, NOBODY);
+            decoder.decode(compressed, NOBODY);
             breakStream(stream, stream.remoteEnded ? ErrorCode.STREAM_CLOSED : ErrorCode.PROTOCOL_ERROR);
         } else {
             tellFields(stream, compressed);
@@ -602,7 +602,7 @@ public final class Http2Connection implements SocketHandler, FrameSink {
     }
 
     private void tellFields(Http2Stream stream, ByteBuf compressed) throws Http2Error {
-        decoder.decode(blockStream, compressed, stream.fieldReceiver());
+        decoder.decode(compressed, stream.fieldReceiver());
         guard.useful();
         boolean ends = blockEndsStream;
         int id = stream.id;
@@ -619,7 +619,7 @@ public final class Http2Connection implements SocketHandler, FrameSink {
         }
         lastPeerStream = blockStream;
         if (blockStream > lastServedStream) {
-            decoder.decode(blockStream, compressed, NOBODY);
+            decoder.decode(compressed, NOBODY);
             closed.add(blockStream, ClosedStreams.End.RESET_BY_US);
             count(Flood.IDLE_FRAMES);
             return;
@@ -628,7 +628,7 @@ public final class Http2Connection implements SocketHandler, FrameSink {
         boolean refused = blockDependsOnItself || streams.size() >= limits.maxStreams();
         Http2Stream stream = refused ? null : owner.newStreamOrNull(blockStream);
         if (stream == null) {
-            decoder.decode(blockStream, compressed, NOBODY);
+            decoder.decode(compressed, NOBODY);
             closed.add(blockStream, ClosedStreams.End.RESET_BY_US);
             refuseStream(blockStream, refusal);
             return;
@@ -649,7 +649,7 @@ public final class Http2Connection implements SocketHandler, FrameSink {
         if (server && closed.endOrNull(blockStream) == null) {
             throw new Http2Error(ErrorCode.PROTOCOL_ERROR, "stream opened with a number that is past");
         }
-        decoder.decode(blockStream, compressed, NOBODY);
+        decoder.decode(compressed, NOBODY);
         onLateFrame(blockStream, blockEndsStream);
     }
 

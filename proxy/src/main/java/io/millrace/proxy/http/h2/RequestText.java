@@ -1,10 +1,11 @@
 package io.millrace.proxy.http.h2;
 
+import io.millrace.proxy.http.wire.HeaderLine;
 import io.millrace.proxy.http.wire.RequestHead;
-import io.netty.util.AsciiString;
 
 /**
- * The fields of a request in HTTP/2, made into the text of the same request in HTTP/1.1, which the parser of that then judges.
+ * Writes the headers of an HTTP/2 request into a {@link RequestHead} as they are decoded. The HTTP/1.1 parser reads only the request line
+ * and the lines made here; the client's headers are appended as validated lines. It then judges their meaning as for any request.
  *
  * <p>What HTTP/1.1 has no words for is judged here: pseudo-fields, the case of names, fields about a connection, and every byte that could
  * end a line. What is left can be read in one way only.
@@ -20,7 +21,7 @@ public final class RequestText implements FieldReceiver {
 
     /** What became of a block. */
     public enum Verdict {
-        /** The text is complete, for the parser to judge. */
+        /** Ready for {@link #complete}. */
         SOUND,
         /** It breaks the rules of HTTP/2: nobody is to see it. */
         MALFORMED,
@@ -36,29 +37,45 @@ public final class RequestText implements FieldReceiver {
     private static final byte[] GET = FieldOctets.ascii("GET");
     private static final byte[] UPGRADE = FieldOctets.ascii("connection: upgrade\r\nupgrade: ");
     private static final byte[] WEBSOCKET_KEY = FieldOctets.ascii("sec-websocket-key: ");
+    private static final byte[] SPACE = FieldOctets.ascii(" ");
     private static final byte[] CRLF = FieldOctets.ascii("\r\n");
-    private static final AsciiString CONNECT = AsciiString.cached("CONNECT");
-    private static final AsciiString HEAD = AsciiString.cached("HEAD");
-    private static final AsciiString OPTIONS = AsciiString.cached("OPTIONS");
-    private static final AsciiString ASTERISK = AsciiString.cached("*");
-    private static final AsciiString TRAILERS = AsciiString.cached("trailers");
-    private static final AsciiString WEBSOCKET = AsciiString.cached("websocket");
-    private static final AsciiString HTTP = AsciiString.cached("http");
-    private static final AsciiString HTTPS = AsciiString.cached("https");
-    private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+    private static final byte[] CONNECT = FieldOctets.ascii("CONNECT");
+    private static final byte[] HEAD = FieldOctets.ascii("HEAD");
+    private static final byte[] OPTIONS = FieldOctets.ascii("OPTIONS");
+    private static final byte[] ASTERISK = FieldOctets.ascii("*");
+    private static final byte[] TRAILERS = FieldOctets.ascii("trailers");
+    private static final byte[] WEBSOCKET = FieldOctets.ascii("websocket");
+    private static final byte[] HTTP = FieldOctets.ascii("http");
+    private static final byte[] HTTPS = FieldOctets.ascii("https");
+    private static final byte[] GRPC = FieldOctets.ascii("application/grpc");
 
+    private static final byte[] METHOD_NAME = FieldOctets.ascii(":method");
+    private static final byte[] SCHEME_NAME = FieldOctets.ascii(":scheme");
+    private static final byte[] AUTHORITY_NAME = FieldOctets.ascii(":authority");
+    private static final byte[] PATH_NAME = FieldOctets.ascii(":path");
+    private static final byte[] PROTOCOL_NAME = FieldOctets.ascii(":protocol");
+    private static final byte[] COOKIE_NAME = FieldOctets.ascii("cookie");
+    private static final byte[] CONTENT_TYPE_NAME = FieldOctets.ascii("content-type");
+    private static final byte[] GRPC_TIMEOUT_NAME = FieldOctets.ascii("grpc-timeout");
+    private static final byte[] WEBSOCKET_KEY_NAME = FieldOctets.ascii("sec-websocket-key");
+    private static final int COOKIE_TRAITS = HeaderLine.of("cookie", "").traits();
+
+    private RequestHead target;
     private int maxListBytes;
     private int maxFields;
 
-    private AsciiString method;
-    private AsciiString scheme;
-    private AsciiString authority;
-    private AsciiString path;
-    private AsciiString protocol;
-    private AsciiString host;
+    // A pseudo-field cannot be empty, so an empty text means that it is missing.
+    private final Text method = new Text();
+    private final Text authority = new Text();
+    private final Text path = new Text();
+    private final Text protocol = new Text();
+    private boolean hasScheme;
+    private boolean knownScheme;
 
-    private final Text fields = new Text();
     private final Text cookies = new Text();
+    private final HeaderLine cookieLine = new HeaderLine();
+    private boolean hasHost;
+    private boolean hostDiffers;
     private boolean regular;
     private boolean malformed;
     private boolean tooLarge;
@@ -68,17 +85,19 @@ public final class RequestText implements FieldReceiver {
     private int listBytes;
     private int fieldCount;
 
-    /** Makes ready for the next block. */
-    public void begin(int maximumListBytes, int maximumFields) {
+    /** Makes ready for the next block, which goes into the empty {@code head}. */
+    public void begin(RequestHead head, int maximumListBytes, int maximumFields) {
+        target = head;
         maxListBytes = maximumListBytes;
         maxFields = maximumFields;
-        method = null;
-        scheme = null;
-        authority = null;
-        path = null;
-        protocol = null;
-        host = null;
-        fields.clear();
+        method.clear();
+        authority.clear();
+        path.clear();
+        protocol.clear();
+        hasScheme = false;
+        knownScheme = false;
+        hasHost = false;
+        hostDiffers = false;
         cookies.clear();
         regular = false;
         malformed = false;
@@ -91,123 +110,116 @@ public final class RequestText implements FieldReceiver {
     }
 
     @Override
-    public void field(AsciiString name, AsciiString value) {
-        listBytes += FieldOctets.listedBytes(name, value);
+    public void field(HeaderLine line) {
+        listBytes += line.listedBytes();
         tooLarge |= listBytes > maxListBytes;
         if (malformed || tooLarge) {
             return;
         }
-        if (!name.isEmpty() && name.byteAt(0) == ':') {
-            malformed = regular || !takePseudoField(name, value);
+        if (line.bytes()[line.start()] == ':' && line.nameLength() > 0) {
+            malformed = regular || !line.isValidPseudo() || !takePseudoField(line);
         } else {
-            regular = true;
-            boolean furtherCrumb = cookies.length() > 0 && name.contentEquals("cookie");
-            tooLarge = !furtherCrumb && ++fieldCount > maxFields;
-            malformed = !tooLarge && !takeField(name, value);
+            endPseudoFields();
+            boolean crumb = line.nameIs(COOKIE_NAME);
+            tooLarge = (!crumb || cookies.isEmpty()) && ++fieldCount > maxFields;
+            malformed = !tooLarge && !(line.isValidRegular() && (crumb ? takeCookie(line) : takeField(line)));
         }
     }
 
-    private boolean takePseudoField(AsciiString name, AsciiString value) {
-        if (value.isEmpty() || !FieldOctets.isVisible(value)) {
-            return false;
+    private boolean takePseudoField(HeaderLine line) {
+        if (line.nameIs(PATH_NAME)) {
+            return takeOnce(path, line);
         }
-        boolean first;
-        switch (name.toString()) {
-            case ":method" -> {
-                first = method == null;
-                method = value;
-            }
-            case ":scheme" -> {
-                first = scheme == null;
-                scheme = value;
-            }
-            case ":authority" -> {
-                first = authority == null;
-                authority = value;
-            }
-            case ":path" -> {
-                first = path == null;
-                path = value;
-            }
-            case ":protocol" -> {
-                first = protocol == null;
-                protocol = value;
-            }
-            default -> first = false;
+        if (line.nameIs(METHOD_NAME)) {
+            return takeOnce(method, line);
         }
+        if (line.nameIs(AUTHORITY_NAME)) {
+            return takeOnce(authority, line);
+        }
+        if (line.nameIs(SCHEME_NAME) && !hasScheme) {
+            hasScheme = true;
+            knownScheme = line.valueIsAnyCase(HTTPS, HTTPS.length) || line.valueIsAnyCase(HTTP, HTTP.length);
+            return true;
+        }
+        return line.nameIs(PROTOCOL_NAME) && takeOnce(protocol, line);
+    }
+
+    private static boolean takeOnce(Text value, HeaderLine line) {
+        boolean first = value.isEmpty();
+        value.addValue(line);
         return first;
     }
 
-    private boolean takeField(AsciiString name, AsciiString value) {
-        if (!FieldOctets.isField(name, value)) {
-            return false;
+    /** Has the parser read the request line and Host. If they are incomplete it refuses them, but the verdict comes first. */
+    private void endPseudoFields() {
+        if (regular) {
+            return;
         }
-        switch (name.length()) {
-            case 2 -> {
-                if (name.contentEquals("te") && !value.contentEqualsIgnoreCase(TRAILERS)) {
-                    return false;
-                }
-            }
-            case 4 -> {
-                if (name.contentEquals("host")) {
-                    return takeHost(value);
-                }
-            }
-            case 6 -> {
-                if (name.contentEquals("cookie")) {
-                    return takeCookie(value);
-                }
-            }
-            case 7 -> {
-                if (name.contentEquals("upgrade")) {
-                    return false;
-                }
-            }
-            case 10 -> {
-                if (name.contentEquals("connection") || name.contentEquals("keep-alive")) {
-                    return false;
-                }
-            }
-            case 12 -> {
-                if (name.contentEquals("content-type")) {
-                    grpc |= value.regionMatches(true, 0, GRPC, 0, GRPC.length());
-                } else if (name.contentEquals("grpc-timeout")) {
-                    callNanos = GrpcTimeout.nanos(value);
-                }
-            }
-            case 14 -> hasLength |= name.contentEquals("content-length");
-            case 16 -> {
-                if (name.contentEquals("proxy-connection")) {
-                    return false;
-                }
-            }
-            case 17 -> {
-                if (name.contentEquals("transfer-encoding")) {
-                    return false;
-                }
-                if (protocol != null && name.contentEquals("sec-websocket-key")) {
+        regular = true;
+        if (tunnel()) {
+            feed(GET);
+        } else {
+            feed(method);
+        }
+        feed(SPACE);
+        feed(path);
+        feed(VERSION);
+        if (!authority.isEmpty()) {
+            feed(HOST);
+            feed(authority);
+            feed(CRLF);
+        }
+        target.advance();
+    }
+
+    private boolean takeField(HeaderLine line) {
+        switch (line.kind()) {
+            case OTHER -> {
+                if (line.nameIs(CONTENT_TYPE_NAME)) {
+                    grpc |= line.valueStartsAnyCase(GRPC);
+                } else if (line.nameIs(GRPC_TIMEOUT_NAME)) {
+                    callNanos = GrpcTimeout.nanos(line);
+                } else if (tunnel() && line.nameIs(WEBSOCKET_KEY_NAME)) {
                     return true;
                 }
             }
-            default -> {}
+            case HOST -> {
+                return takeHost(line);
+            }
+            case TE -> {
+                if (!line.valueIsAnyCase(TRAILERS, TRAILERS.length)) {
+                    return false;
+                }
+            }
+            case CONTENT_LENGTH -> hasLength = true;
+            default -> {
+                if (line.isConnectionSpecific()) {
+                    return false;
+                }
+            }
         }
-        fields.add(name).add(':').add(' ').add(value).add(CRLF);
+        target.append(line);
         return true;
     }
 
-    private boolean takeHost(AsciiString value) {
-        boolean first = host == null;
-        host = value;
+    private boolean takeHost(HeaderLine line) {
+        boolean first = !hasHost;
+        hasHost = true;
+        if (authority.isEmpty()) {
+            target.append(line);
+        } else {
+            hostDiffers = !line.valueIsAnyCase(authority.bytes(), authority.length());
+        }
         return first;
     }
 
-    private boolean takeCookie(AsciiString crumb) {
-        if (cookies.length() == 0) {
+    private boolean takeCookie(HeaderLine crumb) {
+        if (cookies.isEmpty()) {
             cookies.add(COOKIE);
         } else {
             cookies.add(';').add(' ');
         }
-        cookies.add(crumb);
+        cookies.addValue(crumb);
         return true;
     }
 
@@ -219,35 +231,31 @@ public final class RequestText implements FieldReceiver {
         if (tooLarge) {
             return Verdict.TOO_LARGE;
         }
-        if (method == null) {
+        if (method.isEmpty()) {
             return Verdict.MALFORMED;
         }
-        if (method.contentEquals(CONNECT)) {
+        if (method.is(CONNECT)) {
             return verdictOfConnect(endStream);
         }
-        return protocol == null && soundTarget() ? Verdict.SOUND : Verdict.MALFORMED;
+        return protocol.isEmpty() && soundTarget() ? Verdict.SOUND : Verdict.MALFORMED;
     }
 
     private Verdict verdictOfConnect(boolean endStream) {
-        if (protocol == null) {
-            boolean plain = authority != null && scheme == null && path == null;
+        if (protocol.isEmpty()) {
+            boolean plain = !authority.isEmpty() && !hasScheme && path.isEmpty();
             return plain ? Verdict.CONNECT : Verdict.MALFORMED;
         }
-        if (authority == null || !soundTarget()) {
+        if (authority.isEmpty() || !soundTarget()) {
             return Verdict.MALFORMED;
         }
-        return protocol.contentEquals(WEBSOCKET) && !endStream && !hasLength ? Verdict.SOUND : Verdict.CONNECT;
+        return protocol.is(WEBSOCKET) && !endStream && !hasLength ? Verdict.SOUND : Verdict.CONNECT;
     }
 
     private boolean soundTarget() {
-        boolean knownScheme =
-                scheme != null && (scheme.contentEqualsIgnoreCase(HTTP) || scheme.contentEqualsIgnoreCase(HTTPS));
-        if (!knownScheme || path == null) {
+        if (!knownScheme || path.isEmpty() || hostDiffers) {
             return false;
         }
-        boolean sameHost = authority == null || host == null || authority.contentEqualsIgnoreCase(host);
-        boolean asterisk = path.contentEquals(ASTERISK) && method.contentEquals(OPTIONS);
-        return sameHost && (path.byteAt(0) == '/' || asterisk);
+        return path.bytes()[0] == '/' || path.is(ASTERISK) && method.is(OPTIONS);
     }
 
     /** Whether the client speaks gRPC, and so is told of failures in its way. */
@@ -262,43 +270,51 @@ public final class RequestText implements FieldReceiver {
 
     /** Whether the method is HEAD, so that no answer has a body; known of a request that is refused, too. */
     public boolean head() {
-        return method != null && method.contentEquals(HEAD);
+        return method.is(HEAD);
     }
 
     /** Whether the sound request asks for a tunnel. */
     public boolean tunnel() {
-        return protocol != null;
+        return !protocol.isEmpty();
+    }
+
+    /** Returns the head of {@link #begin} to its owner. */
+    public RequestHead takeHead() {
+        RequestHead head = target;
+        target = null;
+        return head;
     }
 
     /**
-     * Writes the request as text into {@code head}, which then advances over it.
+     * Writes the end of a sound request. The head then advances over it.
      *
      * @param websocketKey what the handshake of a tunnel is to say, in Base64; not read for other requests
      */
-    public void writeTo(RequestHead head, boolean endStream, byte[] websocketKey) {
-        AsciiString named = authority != null ? authority : host;
-        int bound = method.length() + path.length() + fields.length() + cookies.length() + 256;
-        Text text = new Text(head.room(named == null ? bound : bound + named.length()), head.filled());
-        if (tunnel()) {
-            text.add(GET);
-        } else {
-            text.add(method);
-        }
-        text.add(' ').add(path).add(VERSION);
-        if (named != null) {
-            text.add(HOST).add(named).add(CRLF);
-        }
-        text.add(fields);
-        if (cookies.length() > 0) {
-            text.add(cookies).add(CRLF);
+    public void complete(boolean endStream, byte[] websocketKey) {
+        endPseudoFields();
+        if (!cookies.isEmpty()) {
+            int valueLength = cookies.length() - COOKIE.length;
+            cookieLine.view(cookies.add(CRLF).bytes(), 0, COOKIE_NAME.length, valueLength, COOKIE_TRAITS);
+            target.append(cookieLine);
         }
         if (tunnel()) {
-            text.add(UPGRADE).add(protocol).add(CRLF);
-            text.add(WEBSOCKET_KEY).add(websocketKey).add(CRLF);
+            feed(UPGRADE);
+            feed(protocol);
+            feed(CRLF);
+            feed(WEBSOCKET_KEY);
+            feed(websocketKey);
+            feed(CRLF);
         } else if (!endStream && !hasLength) {
-            text.add(CHUNKED);
+            feed(CHUNKED);
         }
-        text.add(CRLF);
-        head.fed(text.length() - head.filled());
+        feed(CRLF);
+    }
+
+    private void feed(Text text) {
+        target.feed(text.bytes(), 0, text.length());
+    }
+
+    private void feed(byte[] text) {
+        target.feed(text, 0, text.length);
     }
 }

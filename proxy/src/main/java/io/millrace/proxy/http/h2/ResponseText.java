@@ -1,8 +1,8 @@
 package io.millrace.proxy.http.h2;
 
+import io.millrace.proxy.http.wire.HeaderLine;
 import io.millrace.proxy.http.wire.Refusal;
 import io.millrace.proxy.http.wire.ResponseHead;
-import io.netty.util.AsciiString;
 
 /**
  * The fields of an answer in HTTP/2, made into the text of the same answer in HTTP/1.1, which the parser of that then judges.
@@ -20,14 +20,8 @@ public final class ResponseText implements FieldReceiver {
     private static final byte[] VERSION = FieldOctets.ascii("HTTP/1.1 ");
     private static final byte[] SWITCHING = FieldOctets.ascii(
             "101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\nsec-websocket-accept: ");
-    private static final AsciiString STATUS = AsciiString.cached(":status");
-    private static final AsciiString[] OF_A_CONNECTION = {
-        AsciiString.cached("connection"),
-        AsciiString.cached("keep-alive"),
-        AsciiString.cached("proxy-connection"),
-        AsciiString.cached("transfer-encoding"),
-        AsciiString.cached("upgrade")
-    };
+    private static final byte[] STATUS = FieldOctets.ascii(":status");
+    private static final byte[] SWITCHING_STATUS = FieldOctets.ascii("101");
 
     private ResponseHead head;
     private byte[] websocketAccept;
@@ -52,68 +46,55 @@ public final class ResponseText implements FieldReceiver {
     }
 
     @Override
-    public void field(AsciiString name, AsciiString value) {
-        listBytes += FieldOctets.listedBytes(name, value);
+    public void field(HeaderLine line) {
+        listBytes += line.listedBytes();
         if (refusal == null && listBytes > maxListBytes) {
             refusal = Refusal.HEAD_TOO_LARGE;
         }
         if (refusal != null) {
             return;
         }
-        boolean sound = statusSeen ? takeField(name, value) : takeStatus(name, value);
+        boolean sound = statusSeen ? takeField(line) : takeStatus(line);
         if (!sound) {
             refusal = Refusal.MALFORMED_HTTP2;
         }
     }
 
     /** The three digits; that they are such is for the parser to see, once nothing among them can end the line. 101 is not in HTTP/2. */
-    private boolean takeStatus(AsciiString name, AsciiString value) {
-        if (!name.contentEquals(STATUS)
-                || value.length() != 3
-                || !FieldOctets.isVisible(value)
-                || value.contentEquals("101")) {
+    private boolean takeStatus(HeaderLine line) {
+        if (!line.nameIs(STATUS)
+                || line.valueLength() != 3
+                || !line.isValidPseudo()
+                || line.valueStartsAnyCase(SWITCHING_STATUS)) {
             return false;
         }
         statusSeen = true;
         add(VERSION);
-        if (websocketAccept != null && isSuccess(value)) {
+        if (websocketAccept != null && isSuccess(line.bytes(), line.valueStart())) {
             add(SWITCHING);
             add(websocketAccept);
         } else {
-            add(value);
+            head.feed(line.bytes(), line.valueStart(), line.valueLength());
             add(' ');
         }
         endLine();
         return true;
     }
 
-    private static boolean isSuccess(AsciiString status) {
-        return status.byteAt(0) == '2' && isDigit(status.byteAt(1)) && isDigit(status.byteAt(2));
+    private static boolean isSuccess(byte[] b, int status) {
+        return b[status] == '2' && isDigit(b[status + 1]) && isDigit(b[status + 2]);
     }
 
     private static boolean isDigit(byte octet) {
         return octet >= '0' && octet <= '9';
     }
 
-    private boolean takeField(AsciiString name, AsciiString value) {
-        boolean sound = FieldOctets.isField(name, value) && !ofAConnection(name);
+    private boolean takeField(HeaderLine line) {
+        boolean sound = line.isValidRegular() && !line.isConnectionSpecific();
         if (sound) {
-            add(name);
-            add(':');
-            add(' ');
-            add(value);
-            endLine();
+            head.feed(line.bytes(), line.start(), line.length());
         }
         return sound;
-    }
-
-    private static boolean ofAConnection(AsciiString name) {
-        for (AsciiString each : OF_A_CONNECTION) {
-            if (each.length() == name.length() && each.contentEquals(name)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Completes the text, for the parser to judge. Returns why the answer is not passed on in any case; null if it may be. */
@@ -128,17 +109,8 @@ public final class ResponseText implements FieldReceiver {
         return refusal;
     }
 
-    private void add(AsciiString text) {
-        add(text.array(), text.arrayOffset(), text.length());
-    }
-
     private void add(byte[] text) {
-        add(text, 0, text.length);
-    }
-
-    private void add(byte[] source, int from, int count) {
-        System.arraycopy(source, from, head.room(count), head.filled(), count);
-        head.fed(count);
+        head.feed(text, 0, text.length);
     }
 
     private void add(char octet) {

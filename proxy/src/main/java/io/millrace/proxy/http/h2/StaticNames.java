@@ -1,5 +1,6 @@
 package io.millrace.proxy.http.h2;
 
+import io.millrace.proxy.http.wire.HeaderLine;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,26 @@ final class StaticNames {
     private StaticNames() {}
 
     private record Entry(byte[] name, int index) {}
+
+    /** The whole static table. Index 1 comes first. */
+    static HeaderLine[] table() {
+        List<HeaderLine> table = new ArrayList<>();
+        add(table, ":authority", "");
+        add(table, ":method", "GET", "POST");
+        add(table, ":path", "/", "/index.html");
+        add(table, ":scheme", "http", "https");
+        add(table, ":status", "200", "204", "206", "304", "400", "404", "500");
+        for (String name : REGULAR) {
+            add(table, name, name.equals("accept-encoding") ? "gzip, deflate" : "");
+        }
+        return table.toArray(HeaderLine[]::new);
+    }
+
+    private static void add(List<HeaderLine> table, String name, String... values) {
+        for (String value : values) {
+            table.add(HeaderLine.of(name, value));
+        }
+    }
 
     private static Entry[][] byLength() {
         List<List<Entry>> lists = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.netty.util.AsciiString;
+import io.millrace.proxy.http.wire.HeaderLine;
 import java.util.Arrays;
 
 /**
@@ -13,18 +13,8 @@ final class Text {
     private static final int FIRST_BYTES = 1024;
     private static final int RETAINED_BYTES = 16 * 1024;
 
-    private byte[] bytes;
+    private byte[] bytes = new byte[FIRST_BYTES];
     private int length;
-
-    Text() {
-        this(new byte[FIRST_BYTES], 0);
-    }
-
-    /** @param bytes of which the first {@code length} are text already */
-    Text(byte[] bytes, int length) {
-        this.bytes = bytes;
-        this.length = length;
-    }
 
     byte[] bytes() {
         return bytes;
@@ -41,19 +31,33 @@ final class Text {
         }
     }
 
-    Text add(AsciiString text) {
-        return add(text.array(), text.arrayOffset(), text.length());
+    /** Empties it and keeps its array. */
+    void restart() {
+        length = 0;
+    }
+
+    /** Takes in what the caller has written into {@link #room}. */
+    void extendTo(int end) {
+        length = end;
+    }
+
+    boolean isEmpty() {
+        return length == 0;
+    }
+
+    boolean is(byte[] text) {
+        return length == text.length && Arrays.equals(bytes, 0, length, text, 0, length);
+    }
+
+    Text addValue(HeaderLine line) {
+        return add(line.bytes(), line.valueStart(), line.valueLength());
     }
 
     Text add(byte[] text) {
         return add(text, 0, text.length);
     }
 
-    Text add(Text text) {
-        return add(text.bytes, 0, text.length);
-    }
-
-    private Text add(byte[] source, int from, int count) {
+    Text add(byte[] source, int from, int count) {
         room(count);
         System.arraycopy(source, from, bytes, length, count);
         length += count;
@@ -66,9 +70,11 @@ final class Text {
         return this;
     }
 
-    private void room(int count) {
+    /** The array, with room for {@code count} bytes after the text. */
+    byte[] room(int count) {
         if (bytes.length - length < count) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + count));
         }
+        return bytes;
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.proxy.http.h2;
 
 import io.millrace.proxy.http.wire.ChunkReader;
+import io.millrace.proxy.http.wire.HeaderLine;
 import io.millrace.proxy.http.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.AsciiString;
 
 /**
  * The fields behind a body, made into whole lines of HTTP/1.1, and back.
@@ -42,11 +42,11 @@ public final class TrailerText implements FieldReceiver {
     }
 
     @Override
-    public void field(AsciiString name, AsciiString value) {
-        listBytes += FieldOctets.listedBytes(name, value);
-        malformed |= listBytes > maxListBytes || ++fieldCount > maxFields || !FieldOctets.isField(name, value);
+    public void field(HeaderLine line) {
+        listBytes += line.listedBytes();
+        malformed |= listBytes > maxListBytes || ++fieldCount > maxFields || !line.isValidRegular();
         if (!malformed) {
-            text.add(name).add(':').add(' ').add(value).add('\r').add('\n');
+            text.add(line.bytes(), line.start(), line.length());
         }
     }
 

@@ -48,6 +48,7 @@ public enum FieldName {
     DATE(END_TO_END),
     SERVER(END_TO_END);
 
+    private static final FieldName[] ALL = values();
     private static final int LONGEST = 19;
     private static final FieldName[][] BY_LENGTH = byLength();
 
@@ -74,6 +75,15 @@ public enum FieldName {
             }
         }
         return OTHER;
+    }
+
+    /** A small number for packed storage within this process; 0 for {@link #OTHER}. */
+    int code() {
+        return ordinal();
+    }
+
+    static FieldName ofCode(int code) {
+        return ALL[code];
     }
 
     private boolean endsAlike(byte[] bytes, int from) {

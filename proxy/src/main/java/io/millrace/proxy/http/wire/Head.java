@@ -99,6 +99,12 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         filled += count;
     }
 
+    /** Copies bytes in and reports them as {@link #fed}. */
+    public final void feed(byte[] source, int from, int count) {
+        System.arraycopy(source, from, room(count), filled, count);
+        filled += count;
+    }
+
     /** Reads on over the bytes fed since the last call. */
     public final Progress advance() {
         int end = Math.min(filled, rules.maxHeadBytes());
@@ -112,6 +118,29 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
             return Progress.COMPLETE;
         }
         return position == rules.maxHeadBytes() ? refuse(Refusal.HEAD_TOO_LARGE) : Progress.NEED_MORE;
+    }
+
+    /**
+     * Takes a valid regular header without scanning it. All bytes fed so far must be whole lines that {@link #advance} has read. Does
+     * nothing once the head is refused.
+     */
+    public final void append(HeaderLine line) {
+        if (refusal != null) {
+            return;
+        }
+        assert line.isValidRegular() && part == Part.LINE_START && position == filled;
+        if (fieldCount == rules.maxFields() || filled + line.length() > rules.maxHeadBytes()) {
+            refuse(fieldCount == rules.maxFields() ? Refusal.TOO_MANY_FIELDS : Refusal.HEAD_TOO_LARGE);
+            return;
+        }
+        System.arraycopy(line.bytes(), line.start(), room(line.length()), filled, line.length());
+        beginField(filled);
+        endName(filled + line.nameLength(), line.kind());
+        oddNames |= line.hasOddName();
+        offsets[OFFSETS_PER_FIELD * fieldCount + 2] = filled + line.nameLength() + 2;
+        filled += line.length();
+        position = filled;
+        endValue(bytes, filled - 2);
     }
 
     /** Makes the object ready for the next message and forgets all bytes fed, those beyond the head too. */
@@ -430,7 +459,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         if (b[p] != ':') {
             return refuseOctet(p, Refusal.BAD_FIELD_NAME);
         }
-        endName(p);
+        endName(p, FieldName.of(b, offsets[OFFSETS_PER_FIELD * fieldCount], p));
         return beforeValue(b, p + 1, end);
     }
 
@@ -504,9 +533,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         offsets[OFFSETS_PER_FIELD * fieldCount] = start;
     }
 
-    private void endName(int end) {
-        int start = offsets[OFFSETS_PER_FIELD * fieldCount];
-        FieldName kind = FieldName.of(bytes, start, end);
+    private void endName(int end, FieldName kind) {
         offsets[OFFSETS_PER_FIELD * fieldCount + 1] = end;
         kinds[fieldCount] = kind;
         dropped[fieldCount] = kind.hopByHop();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What the encoder writes is what Netty's decoder reads. */
+/** What the encoder writes is what the decoder reads. */
 class FieldCodecTest {
 
     private static byte[] ascii(String text) {
@@ -22,7 +22,7 @@ class FieldCodecTest {
 
     private static List<String> decoded(ByteBuf block) throws Http2Error {
         List<String> fields = new ArrayList<>();
-        new FieldDecoder(1 << 20).decode(1, block, (name, value) -> fields.add(name + "=" + value));
+        new FieldDecoder(1 << 20).decode(block, line -> fields.add(HpackPropertyTest.text(line)));
         return fields;
     }
 
@@ -118,7 +118,7 @@ class FieldCodecTest {
         field(out, "grpc-status", "0");
         field(out, "x-empty", "");
         field(out, "content-length", "5");
-        new FieldDecoder(1000).decode(1, out, text);
+        new FieldDecoder(1000).decode(out, text);
         assertThat(text.end()).isTrue();
         String lines = new String(Arrays.copyOf(text.linesOrNull(), text.length()), StandardCharsets.US_ASCII);
         assertThat(lines).isEqualTo("grpc-status: 0\r\nx-empty: \r\n");
@@ -132,7 +132,7 @@ class FieldCodecTest {
     void pseudoFieldsAreNoTrailers() throws Http2Error {
         TrailerText text = new TrailerText(TrailerRule.OF_REQUEST);
         text.begin(1000, 10);
-        new FieldDecoder(1000).decode(1, Unpooled.buffer().writeByte(0x88), text);
+        new FieldDecoder(1000).decode(Unpooled.buffer().writeByte(0x88), text);
         assertThat(text.end()).isFalse();
     }
 
@@ -140,15 +140,14 @@ class FieldCodecTest {
     void whatExpandsBeyondTheLimitIsAFlood() {
         ByteBuf out = Unpooled.buffer();
         field(out, "n", "v".repeat(500));
-        assertThatThrownBy(() -> new FieldDecoder(100).decode(1, out, (name, value) -> {}))
+        assertThatThrownBy(() -> new FieldDecoder(100).decode(out, line -> {}))
                 .isInstanceOfSatisfying(
                         Http2Error.class, e -> assertThat(e.floodOrNull()).isEqualTo(Flood.FIELDS));
     }
 
     @Test
     void anIndexBeyondTheTableIsACompressionError() {
-        assertThatThrownBy(
-                        () -> new FieldDecoder(100).decode(1, Unpooled.buffer().writeByte(0xfe), (name, value) -> {}))
+        assertThatThrownBy(() -> new FieldDecoder(100).decode(Unpooled.buffer().writeByte(0xfe), line -> {}))
                 .isInstanceOfSatisfying(
                         Http2Error.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.COMPRESSION_ERROR));
     }

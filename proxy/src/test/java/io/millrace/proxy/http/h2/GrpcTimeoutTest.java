@@ -2,7 +2,6 @@ package io.millrace.proxy.http.h2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.util.AsciiString;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,12 +20,14 @@ class GrpcTimeoutTest {
         "0m, 0"
     })
     void isDigitsAndAUnit(String value, long nanos) {
-        assertThat(GrpcTimeout.nanos(new AsciiString(value))).isEqualTo(nanos);
+        assertThat(GrpcTimeout.nanos(RequestTextTest.line("grpc-timeout", value)))
+                .isEqualTo(nanos);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "S", "5", "5s", "-1S", "1 S", "100000000n", "1.5S"})
     void isNoneWhereItIsMalformed(String value) {
-        assertThat(GrpcTimeout.nanos(new AsciiString(value))).isEqualTo(GrpcTimeout.NONE);
+        assertThat(GrpcTimeout.nanos(RequestTextTest.line("grpc-timeout", value)))
+                .isEqualTo(GrpcTimeout.NONE);
     }
 }

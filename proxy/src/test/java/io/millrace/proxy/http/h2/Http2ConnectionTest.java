@@ -288,7 +288,7 @@ class Http2ConnectionTest {
 
         @Override
         protected FieldReceiver fieldReceiver() {
-            return (name, value) -> {};
+            return line -> {};
         }
 
         @Override

@@ -174,7 +174,7 @@ final class OutputPeer implements AutoCloseable {
 
         @Override
         protected FieldReceiver fieldReceiver() {
-            return (name, value) -> {};
+            return line -> {};
         }
 
         @Override

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.http.h2.RequestText.Verdict;
 import io.millrace.proxy.http.wire.HeadRules;
 import io.millrace.proxy.http.wire.HeadRules.UnderscoreNames;
+import io.millrace.proxy.http.wire.HeaderLine;
 import io.millrace.proxy.http.wire.Progress;
 import io.millrace.proxy.http.wire.RequestHead;
-import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.RepeatedTest;
@@ -28,18 +28,25 @@ class RequestTextTest {
 
     private final RequestText text = new RequestText();
 
-    static AsciiString octets(String latin1) {
-        return new AsciiString(latin1.getBytes(StandardCharsets.ISO_8859_1));
+    private RequestHead completed;
+
+    static HeaderLine line(String name, String value) {
+        HeaderLine line = new HeaderLine();
+        line.inspect(
+                (name + ": " + value + "\r\n").getBytes(StandardCharsets.ISO_8859_1), name.length(), value.length());
+        return line;
     }
 
     private void feed(String... pairs) {
         for (int i = 0; i < pairs.length; i += 2) {
-            text.field(octets(pairs[i]), octets(pairs[i + 1]));
+            text.field(line(pairs[i], pairs[i + 1]));
         }
     }
 
     private Verdict verdict(boolean endStream, String[] first, String... more) {
-        text.begin(MOST_BYTES, MOST_FIELDS);
+        completed = null;
+        text.begin(
+                new RequestHead(new HeadRules(1 << 16, 1 << 14, 100, UnderscoreNames.DROP)), MOST_BYTES, MOST_FIELDS);
         feed(first);
         feed(more);
         return text.verdict(endStream);
@@ -54,9 +61,11 @@ class RequestTextTest {
     }
 
     private RequestHead head(boolean endStream) {
-        RequestHead head = new RequestHead(new HeadRules(1 << 16, 1 << 14, 100, UnderscoreNames.DROP));
-        text.writeTo(head, endStream, text.tunnel() ? KEY : null);
-        return head;
+        if (completed == null) {
+            text.complete(endStream, text.tunnel() ? KEY : null);
+            completed = text.takeHead();
+        }
+        return completed;
     }
 
     private String written(boolean endStream) {

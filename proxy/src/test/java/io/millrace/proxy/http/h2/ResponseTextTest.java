@@ -24,7 +24,7 @@ class ResponseTextTest {
         head.reset();
         text.begin(head, MOST_BYTES, acceptOrNull);
         for (int i = 0; i < pairs.length; i += 2) {
-            text.field(RequestTextTest.octets(pairs[i]), RequestTextTest.octets(pairs[i + 1]));
+            text.field(RequestTextTest.line(pairs[i], pairs[i + 1]));
         }
         return text.end();
     }

@@ -183,7 +183,7 @@ final class StreamPeer implements AutoCloseable {
     private final class Recorder extends Http2Stream {
         @Override
         protected FieldReceiver fieldReceiver() {
-            return (name, value) -> {};
+            return line -> {};
         }
 
         @Override

@@ -18,7 +18,7 @@ class TrailerTextTest {
     private boolean sound(String... pairs) {
         text.begin(MOST_BYTES, MOST_FIELDS);
         for (int i = 0; i < pairs.length; i += 2) {
-            text.field(RequestTextTest.octets(pairs[i]), RequestTextTest.octets(pairs[i + 1]));
+            text.field(RequestTextTest.line(pairs[i], pairs[i + 1]));
         }
         return text.end();
     }
