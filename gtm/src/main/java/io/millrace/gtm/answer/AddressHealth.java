@@ -2,18 +2,26 @@ package io.millrace.gtm.answer;
 
 import io.millrace.healthcheck.Health;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The verdict on an address.
  *
  * @param cause why, in words, such as the result of the probe that decided; may be empty
+ * @param drill the name of the drill that makes an address DOWN which really is not
  */
 @NullMarked
-public record AddressHealth(Health health, String cause) {
+public record AddressHealth(
+        Health health, String cause, @Nullable String drill) {
 
     /** No check has decided yet. Such an address is answered. */
     public static final AddressHealth UNCHECKED = new AddressHealth(Health.UNKNOWN, "not checked yet");
 
     /** The pool has no health check. */
     public static final AddressHealth NO_CHECK = new AddressHealth(Health.UP, "no health check");
+
+    /** A real verdict. */
+    public AddressHealth(Health health, String cause) {
+        this(health, cause, null);
+    }
 }

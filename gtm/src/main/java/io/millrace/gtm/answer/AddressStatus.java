@@ -47,6 +47,11 @@ public record AddressStatus(
         };
     }
 
+    /** Whether a drill marks it down. An override still wins. */
+    public boolean drilled() {
+        return verdict.drill() != null;
+    }
+
     /** For example "192.0.2.1 is down: L4 refused". */
     public String describe() {
         String cause = override != null ? override.describe() : address.weight() == 0 ? "weight 0" : verdict.cause();

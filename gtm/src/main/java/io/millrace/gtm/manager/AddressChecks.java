@@ -10,6 +10,7 @@ import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.Checker;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.schedule.VerdictChange;
+import io.millrace.healthcheck.verdict.ProbeResult;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,15 +25,23 @@ import org.jspecify.annotations.NullMarked;
  * one probe. Runs on the event loop, except for {@link #counts}.
  */
 @NullMarked
-final class AddressChecks {
+final class AddressChecks implements Checker.Listener {
     private final Checker checker;
+    private final DrillLayer drill;
     private final Runnable onChange;
     private Map<Check, List<AddressId>> users = Map.of();
     private Map<AddressId, AddressHealth> results = new HashMap<>();
 
     AddressChecks(
-            EventLoop loop, Prober prober, LongSupplier nanoClock, long seed, int maxInFlight, Runnable onChange) {
-        this.checker = new Checker(loop, prober, nanoClock, seed, maxInFlight, this::onVerdict);
+            EventLoop loop,
+            Prober prober,
+            LongSupplier nanoClock,
+            long seed,
+            int maxInFlight,
+            DrillLayer drill,
+            Runnable onChange) {
+        this.checker = new Checker(loop, prober, nanoClock, seed, maxInFlight, this);
+        this.drill = drill;
         this.onChange = onChange;
     }
 
@@ -72,7 +81,22 @@ final class AddressChecks {
         return AddressHealth.UNCHECKED;
     }
 
-    private void onVerdict(VerdictChange change) {
+    @Override
+    public void onResult(Check check, ProbeResult result, long startedNanos) {
+        if (!drill.detecting()) {
+            return;
+        }
+        for (AddressId id : users.getOrDefault(check, List.of())) {
+            switch (drill.onResult(id, result, startedNanos)) {
+                case PENDING -> checker.repeatAtFastInterval(check);
+                case CHANGED -> onChange.run();
+                case UNCHANGED -> {}
+            }
+        }
+    }
+
+    @Override
+    public void onChange(VerdictChange change) {
         String outcome = change.after() == Health.DOWN ? " failed" : " passed";
         String cause = change.probes() + (change.probes() == 1 ? " check" : " checks") + outcome;
         AddressHealth result =

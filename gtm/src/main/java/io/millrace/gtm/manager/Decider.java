@@ -35,6 +35,7 @@ final class Decider {
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final Supplier<Map<AddressId, AddressHealth>> localResults;
+    private final DrillLayer drill;
     private final Consumer<List<TrafficEvent>> listener;
     private final List<TrafficEvent> pending = new ArrayList<>();
     final OverrideTable overrides = new OverrideTable(pending::add);
@@ -53,10 +54,12 @@ final class Decider {
             LongSupplier nanoClock,
             Generation first,
             Supplier<Map<AddressId, AddressHealth>> localResults,
+            DrillLayer drill,
             Consumer<List<TrafficEvent>> listener) {
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.localResults = localResults;
+        this.drill = drill;
         this.listener = listener;
         generation = first;
         status = new TrafficStatus(first.table, Map.of(), Map.of(), List.of(), nanoClock);
@@ -123,13 +126,14 @@ final class Decider {
         overrides.expire(nowNanos);
         holds.expire(nowNanos);
         Map<AddressId, AddressHealth> local = localResults.get();
-        AnswerTable table = base.with(
+        AnswerTable real = base.with(
                 new Conditions(verdicts(local), overrides.copy(), holds.all().keySet()));
+        AnswerTable table = drill.apply(real, nowNanos);
         generation.table = table;
-        holds.follow(table, nowNanos);
+        holds.follow(real, nowNanos);
         List<TrafficEvent> events = new ArrayList<>(pending);
         pending.clear();
-        events.addAll(StatusChanges.between(status.table(), table, holds.takeReleases()));
+        events.addAll(drill.changes(status.table(), table, real, holds.takeReleases()));
         status = new TrafficStatus(table, local, holds.all(), generation.geoFiles, nanoClock);
 
         long endNanos = nanoClock.getAsLong();

@@ -2,6 +2,7 @@ package io.millrace.gtm.manager;
 
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change in the traffic manager, with its causes.
@@ -10,9 +11,17 @@ import org.jspecify.annotations.NullMarked;
  * @param subject the address, the policy or the file; the same as {@code group} if the event is about all of it
  * @param before the previous state, in a word or two
  * @param causes the first cause first
+ * @param drill the name of the drill without which it would not have happened
  */
 @NullMarked
-public record TrafficEvent(Kind kind, String group, String subject, String before, String after, List<String> causes) {
+public record TrafficEvent(
+        Kind kind,
+        String group,
+        String subject,
+        String before,
+        String after,
+        List<String> causes,
+        @Nullable String drill) {
 
     /** What changed. */
     public enum Kind {
@@ -40,5 +49,10 @@ public record TrafficEvent(Kind kind, String group, String subject, String befor
 
     public TrafficEvent {
         causes = List.copyOf(causes);
+    }
+
+    /** An event that no drill caused. */
+    public TrafficEvent(Kind kind, String group, String subject, String before, String after, List<String> causes) {
+        this(kind, group, subject, before, after, causes, null);
     }
 }

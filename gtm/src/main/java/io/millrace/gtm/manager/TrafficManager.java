@@ -68,6 +68,7 @@ public final class TrafficManager implements AutoCloseable {
     private final Names names;
     private final ResolvingProber resolvingProber;
     private final AddressChecks checks;
+    private final DrillLayer drill = new DrillLayer();
     private final Decider decider;
     private final List<Consumer<List<TrafficEvent>>> listeners = new CopyOnWriteArrayList<>();
     private @Nullable ScheduledExecutorService watcher;
@@ -105,10 +106,16 @@ public final class TrafficManager implements AutoCloseable {
         this.wallClock = wallClock;
         names = new Names(wire, nanoClock, seed, new HostNameLog());
         resolvingProber = new ResolvingProber(loop, prober, names::known);
-        checks = new AddressChecks(loop, resolvingProber, nanoClock, seed, maxProbesInFlight, this::onCheckResult);
+        checks = new AddressChecks(
+                loop, resolvingProber, nanoClock, seed, maxProbesInFlight, drill, this::onCheckResult);
         Generation empty = new Generation(AnswerTable.of(new Catalog(EMPTY), GeoData.NONE, Conditions.NONE), List.of());
         decider = new Decider(
-                loop, nanoClock, empty, checks::results, events -> listeners.forEach(each -> each.accept(events)));
+                loop,
+                nanoClock,
+                empty,
+                checks::results,
+                drill,
+                events -> listeners.forEach(each -> each.accept(events)));
     }
 
     private void onCheckResult() {
@@ -274,6 +281,17 @@ public final class TrafficManager implements AutoCloseable {
             causes.keySet().stream()
                     .collect(Collectors.groupingBy(causes::get))
                     .forEach((cause, policies) -> decider.holds.release(policies, cause));
+            return true;
+        });
+    }
+
+    /**
+     * Starts a drill, or ends it with null. Check results, votes and failback holds stay what they would be without it,
+     * so the answers return at once when it ends, unless a real failure holds them.
+     */
+    public void setDrill(@Nullable AddressPoolDrill next) {
+        change(() -> {
+            drill.set(next);
             return true;
         });
     }

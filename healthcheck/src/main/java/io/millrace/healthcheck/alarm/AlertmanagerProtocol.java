@@ -55,6 +55,9 @@ record AlertmanagerProtocol(String node, InstantSource wallClock) implements Web
             json.member("pool").string(event.pool());
             json.member("subject").string(event.subject());
         }
+        if (event.drill() != null) {
+            json.member("drill").string(event.drill());
+        }
         json.close('}').member("annotations").open('{');
         json.member("summary").string(EventText.summary(alert));
         json.member("description").string(EventText.causes(event));

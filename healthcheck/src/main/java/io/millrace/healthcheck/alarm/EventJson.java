@@ -44,6 +44,9 @@ final class EventJson {
         json.member("subject").string(word(transition.subject()));
         json.member("before").string(word(transition.before()));
         json.member("after").string(word(transition.after()));
+        if (transition.drill() != null) {
+            json.member("drill").string(word(transition.drill()));
+        }
         json.member("suppressed").number(message.suppressed());
         times(json, transition.times());
         int leftOut = causes(json, transition.causes());

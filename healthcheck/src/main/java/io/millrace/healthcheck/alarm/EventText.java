@@ -38,7 +38,8 @@ final class EventText {
         }
         Transition event = message.transition();
         String subject = event.subject().equals(event.pool()) ? "" : ", " + line(event.subject(), MAX_NAME);
-        return message.event() + " in pool " + line(event.pool(), MAX_NAME) + subject + " (from "
+        String mark = event.drill() == null ? "" : "[DRILL " + line(event.drill(), MAX_NAME) + "] ";
+        return mark + message.event() + " in pool " + line(event.pool(), MAX_NAME) + subject + " (from "
                 + line(event.before(), MAX_NAME) + " to " + line(event.after(), MAX_NAME) + ")";
     }
 

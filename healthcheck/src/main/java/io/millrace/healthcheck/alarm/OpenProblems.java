@@ -116,6 +116,9 @@ final class OpenProblems {
             spills |= selection.parts().get(tier) > 0;
         }
         for (MemberStatus member : pool.members()) {
+            if (member.drilled()) {
+                problems.add(new Problem(Kind.ENDPOINT_DOWN, name, member.plan().name()));
+            }
             if (member.health() == Health.DOWN || member.health() == Health.DEGRADED) {
                 Kind kind = member.health() == Health.DOWN ? Kind.ENDPOINT_DOWN : Kind.ENDPOINT_DEGRADED;
                 problems.add(new Problem(kind, name, member.plan().name()));

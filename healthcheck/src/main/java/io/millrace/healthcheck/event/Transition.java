@@ -109,6 +109,19 @@ public record Transition(
         causes = List.copyOf(causes.size() > MAX_CAUSES ? causes.subList(0, MAX_CAUSES) : causes);
     }
 
+    /** The name of the drill that caused it; null if there is none, or a real transition is among its causes too. */
+    public String drill() {
+        String drill = null;
+        for (Cause cause : causes) {
+            if (cause.drill() != null) {
+                drill = cause.drill();
+            } else if (cause.sequence() != Cause.NO_TRANSITION) {
+                return null;
+            }
+        }
+        return drill;
+    }
+
     /** The same transition with the movement of traffic that was measured since. */
     public Transition completed(Times measuredTimes) {
         return new Transition(sequence, at, kind, pool, subject, before, after, causes, measuredTimes, true);

@@ -16,12 +16,20 @@ final class TransitionLine {
                     .append(quoted(
                             transition.causes().stream().map(Cause::toString).collect(Collectors.joining("; "))));
         }
-        return appendTimes(line, transition.times()).toString();
+        return end(line, transition);
     }
 
     static String ofMeasured(Transition transition) {
         StringBuilder line = head(transition).append(" measured");
-        return appendTimes(line, transition.times()).toString();
+        return end(line, transition);
+    }
+
+    private static String end(StringBuilder line, Transition transition) {
+        appendTimes(line, transition.times());
+        if (transition.drill() != null) {
+            line.append(" drill=").append(quoted(transition.drill()));
+        }
+        return line.toString();
     }
 
     private static StringBuilder head(Transition transition) {

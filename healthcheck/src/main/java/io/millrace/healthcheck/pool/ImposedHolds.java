@@ -153,7 +153,7 @@ final class ImposedHolds {
             int share = selected.mode() == Mode.NORMAL ? selected.parts().get(tier) : 0;
             if (held < limit && (pending || held < (previous == null ? WHOLE : previous))) {
                 await(tier, held);
-            } else if (share > limit && (pending || tookOver(tier, before))) {
+            } else if (share > limit && !shares.coversForDrill(tier) && (pending || tookOver(tier, before))) {
                 await(tier, manual ? held : WHOLE);
             } else {
                 unconfirmed.remove(tier);

@@ -43,7 +43,8 @@ final class Lanes {
         Lanes lanes = new Lanes(plan, nowNanos);
         lanes.draw(tiers, selection);
         lanes.serving.addAll(lanes.spare);
-        return lanes.routing(tiers, selection, lanes::isFallback);
+        return lanes.routing(
+                tiers, selection, member -> lanes.isFallback(member) || member.standsBy() && !lanes.serving.isEmpty());
     }
 
     /** A routing without lanes, while new traffic waits for first check results. */
@@ -89,7 +90,7 @@ final class Lanes {
     }
 
     private boolean keeps(Member member, Selection selection) {
-        boolean down = member.health() == Health.DOWN || !member.pending() && mustPassFirst(member);
+        boolean down = member.health() == Health.DOWN || member.drilled() || !member.pending() && mustPassFirst(member);
         if (selection.mode() == Mode.PANIC) {
             return !down || !hasLastResort() || member.plan().tier() == failOpenTier;
         }

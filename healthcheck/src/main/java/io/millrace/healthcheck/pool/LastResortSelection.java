@@ -52,7 +52,9 @@ final class LastResortSelection {
 
     /** Whether the member is in service and passes its health check. It may be ejected. */
     static boolean passes(Member member) {
-        return member.plan().open() && (member.health() == Health.UP || member.health() == Health.DEGRADED);
+        return member.plan().open()
+                && !member.drilled()
+                && (member.health() == Health.UP || member.health() == Health.DEGRADED);
     }
 
     /** A selection that gives all traffic to {@code tier}. */

@@ -26,6 +26,9 @@ final class Member {
     private String judgedBecause = "";
     private boolean judgedForOnePath;
 
+    /** The drill that has taken it out; null for none. */
+    private InjectedFailure drill;
+
     /** Whether it counted as available to its tier in the last decision. */
     private boolean strengthensTier;
 
@@ -83,7 +86,30 @@ final class Member {
 
     /** Whether it gets no new traffic because its check has no result yet. */
     boolean pending() {
-        return awaitsResult && health == Health.UNKNOWN;
+        return awaitsResult && health == Health.UNKNOWN && !drilled();
+    }
+
+    boolean drilled() {
+        return drill != null;
+    }
+
+    /** The name of the drill that has taken it out; null for none. */
+    String drillName() {
+        return drill == null ? null : drill.drill();
+    }
+
+    void drill(InjectedFailure next) {
+        drill = next;
+    }
+
+    /** Whether only a drill keeps it out, and that drill lets it serve a request that all others have failed. */
+    boolean standsBy() {
+        return drilled() && drill.standBy() && tierAvailabilityWithoutDrill() == Availability.AVAILABLE;
+    }
+
+    /* A drill can only take away. */
+    private Availability underDrill(Availability real) {
+        return drilled() && real != Availability.CLOSED ? Availability.UNAVAILABLE : real;
     }
 
     void awaitResult(boolean awaits) {
@@ -110,9 +136,12 @@ final class Member {
 
     /** What it counts as in its tier's strength. An ejection for failures on one path must not move traffic to another tier. */
     Availability tierAvailability() {
-        return judgedForOnePath && !watch.pending()
-                ? Availability.of(health, Ejection.NONE, plan.admin(), plan.weight())
-                : availability;
+        return underDrill(tierAvailabilityWithoutDrill());
+    }
+
+    Availability tierAvailabilityWithoutDrill() {
+        Ejection counted = judgedForOnePath && !watch.pending() ? Ejection.NONE : ejection();
+        return Availability.of(health, counted, plan.admin(), plan.weight());
     }
 
     Ejection ejection() {
@@ -129,7 +158,7 @@ final class Member {
 
     /** What it would be if it were not passed over. */
     Availability availabilityWithoutMoment() {
-        return Availability.of(health, judged, plan.admin(), plan.weight());
+        return underDrill(Availability.of(health, judged, plan.admin(), plan.weight()));
     }
 
     /**
@@ -148,7 +177,7 @@ final class Member {
      */
     void combine(boolean otherTierServes, long nowNanos) {
         Availability before = availability;
-        availability = Availability.of(health, ejection(), plan.admin(), plan.weight());
+        availability = underDrill(Availability.of(health, ejection(), plan.admin(), plan.weight()));
         if (availability != Availability.AVAILABLE) {
             if (before == Availability.AVAILABLE || fresh && knownToBeOut()) {
                 leftNanos = nowNanos;

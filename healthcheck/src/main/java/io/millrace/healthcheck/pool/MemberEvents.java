@@ -43,7 +43,10 @@ final class MemberEvents {
     void verdict(Member member, VerdictChange change, long nowNanos) {
         List<Cause> causes = new ArrayList<>();
         long signNanos = change.firstSignNanos();
-        if (change.after() == Health.DOWN && member.watch().pending() && member.lastTransition() != null) {
+        if (change.after() == Health.DOWN
+                && member.watch().pending()
+                && member.lastTransition() != null
+                && member.lastTransition().drill() == null) {
             signNanos = Instants.earlier(signNanos, member.watch().outSinceNanos());
             causes.add(Cause.of(member.lastTransition()));
         }
@@ -58,6 +61,22 @@ final class MemberEvents {
             case DOWN -> Kind.ENDPOINT_DOWN;
         };
         tell(kind, member, member.health().name(), after.name(), evidence, nowNanos);
+    }
+
+    /** A drill has taken a member out. One that is DOWN anyway has no event. */
+    void drilled(Member member, String how, long signNanos, long nowNanos) {
+        if (member.health() != Health.DOWN && member.plan().open()) {
+            Evidence evidence = new Evidence(List.of(Cause.ofDrill(member.drillName(), how)), signNanos, nowNanos);
+            tell(Kind.ENDPOINT_DOWN, member, member.health().name(), Health.DOWN.name(), evidence, nowNanos);
+        }
+    }
+
+    /** A drill is about to return a member. */
+    void drillEnded(Member member, long nowNanos) {
+        if (member.health() != Health.DOWN && member.plan().open()) {
+            Evidence evidence = Evidence.ofNow(List.of(Cause.ofDrill(member.drillName(), "ended")), nowNanos);
+            tell(Kind.ENDPOINT_UP, member, Health.DOWN.name(), member.health().name(), evidence, nowNanos);
+        }
     }
 
     /** A member is passed over. */

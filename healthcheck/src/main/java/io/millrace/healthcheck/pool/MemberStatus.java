@@ -15,6 +15,7 @@ import io.millrace.healthcheck.schedule.CheckStatus;
  * @param warmPercent of its weight that slow start lets it take, 10..100
  * @param inFlight exchanges and connections under way
  * @param check how its check stands; null for a member without
+ * @param drilled whether a drill has taken it out; {@code health} is its real health even then
  */
 public record MemberStatus(
         MemberPlan plan,
@@ -27,4 +28,34 @@ public record MemberStatus(
         double share,
         int warmPercent,
         int inFlight,
-        CheckStatus check) {}
+        CheckStatus check,
+        boolean drilled) {
+
+    /** The status of a member that no drill has taken out. */
+    public MemberStatus(
+            MemberPlan plan,
+            Health health,
+            long healthForNanos,
+            Ejection ejection,
+            long ejections,
+            String ejectedBecause,
+            Availability availability,
+            double share,
+            int warmPercent,
+            int inFlight,
+            CheckStatus check) {
+        this(
+                plan,
+                health,
+                healthForNanos,
+                ejection,
+                ejections,
+                ejectedBecause,
+                availability,
+                share,
+                warmPercent,
+                inFlight,
+                check,
+                false);
+    }
+}

@@ -184,6 +184,15 @@ public final class Monitor {
         return stopped ? Optional.empty() : onLoop(() -> watch.preview(next));
     }
 
+    /**
+     * Starts a drill, or ends it with null. It also applies to pools and members that are added later. When it ends,
+     * traffic returns by the failback ramp, without a hold-down and also with manual failback, except as far as a real
+     * failure holds it.
+     */
+    public void setDrill(InjectedFailure failure) {
+        change(nowNanos -> watch.setDrill(failure, nowNanos));
+    }
+
     /** Reports the failback holds that pools begin or end. The listener runs on the loop and must not block. */
     public void onHold(Consumer<FailbackHold> listener) {
         change(nowNanos -> watch.onHold(listener));
@@ -275,6 +284,9 @@ public final class Monitor {
                 ref.pool().stopAwaiting(ref.member());
                 if (result.outcome() != Outcome.INCONCLUSIVE) {
                     ref.pool().probed(ref.member(), result.outcome() != Outcome.FAIL, nowNanos);
+                }
+                if (ref.pool().drillAwaitsProbe(ref.member(), result, startedNanos, nowNanos)) {
+                    checker.repeatAtFastInterval(check);
                 }
                 if (ref.pool().undecided(nowNanos)) {
                     settleSoon();

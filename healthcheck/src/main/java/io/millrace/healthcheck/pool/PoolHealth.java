@@ -13,6 +13,7 @@ import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.SlowStart;
 import io.millrace.healthcheck.tier.Supply;
 import io.millrace.healthcheck.tier.TierSelection;
+import io.millrace.healthcheck.verdict.ProbeResult;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,6 +73,7 @@ public final class PoolHealth {
     private final MemberEvents events;
     private final Outliers outliers;
     private final ImposedHolds holds;
+    private final PoolDrill drill;
     private PoolPlan plan;
     private TierSelection tierSelection;
     private List<Member> members = List.of();
@@ -95,6 +97,7 @@ public final class PoolHealth {
         this.events = new MemberEvents(name, surroundings.journal());
         this.outliers = new Outliers(events, surroundings.seed());
         this.holds = new ImposedHolds(name, surroundings.suspect());
+        this.drill = new PoolDrill(name, events);
         apply(plan, List.of(), nowNanos);
     }
 
@@ -263,6 +266,19 @@ public final class PoolHealth {
         }
     }
 
+    /** Applies a drill to the present members; null for none. */
+    void drill(InjectedFailure failure, long nowNanos) {
+        drill.apply(failure, members, nowNanos);
+        news = true;
+    }
+
+    /** Shows a probe's result to the drill. Returns whether the drill needs more results to take the member out. */
+    boolean drillAwaitsProbe(Member member, ProbeResult result, long startedNanos, long nowNanos) {
+        boolean counted = drill.onResult(member, result, startedNanos, nowNanos);
+        news |= counted && member.drilled();
+        return counted && !member.drilled();
+    }
+
     /** Live traffic saw as many failures in a row as the policy bears. */
     void failuresInARow(Member member, long nowNanos) {
         suspect(member);
@@ -390,7 +406,8 @@ public final class PoolHealth {
             supplies.add(tally.supply());
         }
         holds.impose(tierSelection, plan.tiers().manualFailback());
-        Selection selected = tierSelection.select(supplies, nowNanos);
+        Selection selected =
+                tierSelection.select(supplies, drill.active() ? suppliesWithoutDrill() : supplies, nowNanos);
         int awaitedTier =
                 gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, holds.firstExceeded(selected));
         boolean waits = awaitedTier >= 0;
@@ -414,7 +431,22 @@ public final class PoolHealth {
         Routing next =
                 waits ? Lanes.waiting(plan, tiers, selection, nowNanos) : Lanes.of(plan, tiers, selection, nowNanos);
         routing = next.equals(routing) ? routing : next;
+        drill.onDecided(members, routing);
         return routing;
+    }
+
+    private List<Supply> suppliesWithoutDrill() {
+        List<Supply> supplies = new ArrayList<>(tiers.size());
+        for (List<Member> tier : tiers) {
+            Supply.Tally tally = new Supply.Tally();
+            tier.forEach(member -> tally.add(
+                    member.tierAvailabilityWithoutDrill(),
+                    member.health(),
+                    member.plan().weight(),
+                    SlowStart.FULL_PERCENT));
+            supplies.add(tally.supply());
+        }
+        return supplies;
     }
 
     /**
@@ -479,7 +511,8 @@ public final class PoolHealth {
                     shares[statuses.size()],
                     member.percent(nowNanos, plan.slowStart().toNanos()),
                     member.plan().traffic().inFlight(),
-                    check == null ? null : checks.apply(check)));
+                    check == null ? null : checks.apply(check),
+                    member.drilled()));
         }
         return new PoolStatus(name, selection, heldBack, tierSelection.mayFailBack(), statuses);
     }

@@ -42,6 +42,7 @@ final class Watch {
     private final Overrides overrides = new Overrides();
     private final Map<String, Holds> holds = new HashMap<>();
     private Consumer<FailbackHold> holdListener;
+    private InjectedFailure drill;
     private Map<String, Entry> entries = new LinkedHashMap<>();
     private Map<Check, List<Ref>> byCheck = Map.of();
     private Map<Traffic, Ref> byTraffic = Map.of();
@@ -122,6 +123,16 @@ final class Watch {
         planAnew(why, nowNanos);
     }
 
+    void setDrill(InjectedFailure next, long nowNanos) {
+        drill = next;
+        for (Entry entry : entries.values()) {
+            guarded(entry.pool, () -> {
+                entry.pool.drill(drill, nowNanos);
+                entry.tell(entry.pool.decide(nowNanos));
+            });
+        }
+    }
+
     void onHold(Consumer<FailbackHold> listener) {
         holdListener = listener;
         entries.values().forEach(entry -> entry.pool.holds().listen(listener));
@@ -173,6 +184,7 @@ final class Watch {
         before.values().forEach(gone -> gone.pool.end(nowNanos));
         index();
         probe(nowNanos);
+        entries.values().forEach(entry -> entry.pool.drill(drill, nowNanos));
         all.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos));
         entries.values().forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
     }

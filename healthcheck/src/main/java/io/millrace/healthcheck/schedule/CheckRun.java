@@ -150,6 +150,10 @@ final class CheckRun extends Due {
         }
     }
 
+    void repeatAtFastInterval() {
+        urgentNanos = Math.min(urgentNanos, lastStartNanos + fastNanos);
+    }
+
     Effect ended(Flight flight, ProbeResult result, long nowNanos, long clockNanos) {
         flights.remove(flight);
         lastResult = result;

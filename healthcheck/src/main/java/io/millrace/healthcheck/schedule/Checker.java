@@ -177,6 +177,16 @@ public final class Checker {
         }
     }
 
+    /** Starts the next probe one fast interval after the last, as if that one had failed. */
+    public void repeatAtFastInterval(Check check) {
+        assert loop.inEventLoop();
+        CheckRun run = runs.get(check);
+        if (run != null) {
+            run.repeatAtFastInterval();
+            plan(run);
+        }
+    }
+
     /** How a check stands; null for one that is not held. */
     public CheckStatus statusOrNull(Check check) {
         assert loop.inEventLoop();

@@ -75,6 +75,10 @@ public final class TierSelection {
      *   slower than hold-down is a fall and a recovery each time, and moves at most what was lost.
      * - Jitter above the cap does nothing: no traffic was lost by it.
      *
+     * Drills. A cap that a drill pulls down remembers the height that it would have without the drill, `undrilled`. Only real
+     * failures lower that height, and only they bar the tier. Up to it the cap ramps as soon as the tier is strong enough,
+     * without a hold-down or the operator, because the tier has been healthy all along.
+     *
      * Without overprovisioning every strength and cap is 0 or WHOLE, so the first step of a failback is the only one.
      *
      * Why not Envoy's way, shares from the strengths of the moment: all of the traffic returns to a zone at once, cold, and again
@@ -101,10 +105,19 @@ public final class TierSelection {
      * @param tiers by failover priority, 0 first; {@link Supply#EMPTY} for a priority without members
      */
     public Selection select(List<Supply> tiers, long nowNanos) {
+        return select(tiers, tiers, nowNanos);
+    }
+
+    /**
+     * The same while a drill takes members out.
+     *
+     * @param withoutDrill what each tier would offer without the drill
+     */
+    public Selection select(List<Supply> tiers, List<Supply> withoutDrill, long nowNanos) {
         forgetBeyond(tiers.size());
         boolean waived = tiers.stream().noneMatch(tier -> tier.availableWeight() > 0 && meetsMinimum(tier));
         for (int i = 0; i < tiers.size(); i++) {
-            cap(i).observe(tiers.get(i), waived, nowNanos);
+            cap(i).observe(tiers.get(i), withoutDrill.get(i), waived, nowNanos);
         }
         Mode mode = mode(tiers);
         int[] parts = switch (mode) {
@@ -145,7 +158,7 @@ public final class TierSelection {
         int onLowerTiers = last.mode() == Mode.NORMAL ? WHOLE : 0;
         for (Cap cap : caps) {
             onLowerTiers -= last.parts().get(cap.tier);
-            cap.barred |= onLowerTiers > 0 && cap.full == 0 && cap.parts == 0 && !cap.lifted;
+            cap.barred |= onLowerTiers > 0 && cap.full == 0 && cap.withoutDrill() == 0 && !cap.lifted;
         }
     }
 
@@ -156,7 +169,16 @@ public final class TierSelection {
     public int heldAt(int tier) {
         boolean laterTiersServe = last.mode() == Mode.NORMAL
                 && last.parts().stream().skip(tier + 1L).anyMatch(parts -> parts > 0);
-        return policy.manualFailback() && laterTiersServe && cap(tier).barred ? cap(tier).parts : WHOLE;
+        return policy.manualFailback() && laterTiersServe && cap(tier).barred
+                ? cap(tier).withoutDrill()
+                : WHOLE;
+    }
+
+    /** Whether a tier waits for the operator, and may carry more meanwhile only because a drill took a later tier's share. */
+    public boolean coversForDrill(int tier) {
+        return policy.manualFailback()
+                && cap(tier).barred
+                && caps.stream().skip(tier + 1L).anyMatch(Cap::loweredByDrill);
     }
 
     /** Treats a tier as having failed over, down to this share. No effect unless failback is manual. */
@@ -295,7 +317,9 @@ public final class TierSelection {
             int more = Math.min(rest, warm[i] - parts[i]);
             parts[i] += more;
             rest -= more;
-            cap(i).raiseTo(parts[i]);
+            if (!coversForDrill(i)) {
+                cap(i).raiseTo(parts[i]);
+            }
         }
         return rest == 0 ? parts : inProportion(warm);
     }
@@ -335,6 +359,12 @@ public final class TierSelection {
         /** Released while it was not healthy. */
         private boolean lifted;
 
+        /** What {@code parts} would be without a drill; 0 once it is back there. */
+        private int undrilled;
+
+        /** What the tier carried before that drill. */
+        private int carriedBeforeDrill;
+
         /** When the wait began, or when the last step was taken. */
         private long sinceNanos;
 
@@ -342,7 +372,7 @@ public final class TierSelection {
             this.tier = tier;
         }
 
-        void observe(Supply supply, boolean waived, long nowNanos) {
+        void observe(Supply supply, Supply withoutDrill, boolean waived, long nowNanos) {
             if (supply.members() == 0) {
                 open();
                 return;
@@ -352,12 +382,16 @@ public final class TierSelection {
                 parts = parts >= WHOLE / 2 ? WHOLE : 0;
             }
             full = fullStrength(supply, waived);
-            fallTo(lastingStrength(supply, waived));
+            fallTo(lastingStrength(withoutDrill, waived));
+            fallForDrill(lastingStrength(supply, waived));
             if (full <= parts) {
                 settle();
             } else if (!waiting) {
                 waiting = true;
                 sinceNanos = nowNanos;
+            }
+            if (loweredByDrill() && mayBeReleased()) {
+                beginRamp(nowNanos);
             }
             if (lifted && release(nowNanos)) {
                 lifted = false;
@@ -370,6 +404,7 @@ public final class TierSelection {
         private void open() {
             parts = WHOLE;
             full = WHOLE;
+            undrilled = 0;
             barred = false;
             lifted = false;
             settle();
@@ -377,9 +412,10 @@ public final class TierSelection {
 
         void hold(int share) {
             parts = Math.min(parts, share);
+            undrilled = Math.min(undrilled, share);
             barred = true;
             lifted = false;
-            ramping = false;
+            ramping &= loweredByDrill();
         }
 
         private void settle() {
@@ -387,7 +423,32 @@ public final class TierSelection {
             ramping = false;
         }
 
+        boolean loweredByDrill() {
+            return parts < undrilled;
+        }
+
+        int withoutDrill() {
+            return Math.max(parts, undrilled);
+        }
+
+        private void fallForDrill(int lasting) {
+            if (lasting < parts) {
+                if (!loweredByDrill()) {
+                    undrilled = parts;
+                    carriedBeforeDrill = carriedParts(tier);
+                }
+                parts = lasting;
+            }
+        }
+
         private void fallTo(int lasting) {
+            if (!loweredByDrill()) {
+                undrilled = 0;
+            } else if (lasting < undrilled) {
+                barred |= carriedBeforeDrill > lasting;
+                lifted &= !barred;
+                undrilled = lasting;
+            }
             if (lasting < parts) {
                 barred |= carriedParts(tier) > lasting;
                 lifted &= !barred;
@@ -397,9 +458,11 @@ public final class TierSelection {
 
         private void step(long nowNanos) {
             boolean atOnce = allOrNothing() || policy.rampInterval().isZero();
-            parts = atOnce ? full : Math.min(full, parts + policy.rampStepPercent() * WHOLE / 100);
-            barred = false;
-            ramping = true;
+            boolean afterDrill = loweredByDrill();
+            int limit = afterDrill ? Math.min(full, undrilled) : full;
+            parts = atOnce ? limit : Math.min(limit, parts + policy.rampStepPercent() * WHOLE / 100);
+            barred &= afterDrill;
+            ramping = !afterDrill || loweredByDrill();
             sinceNanos = nowNanos;
             settleWhenFull();
         }
@@ -416,7 +479,7 @@ public final class TierSelection {
         }
 
         boolean awaitsOperator() {
-            return waiting && barred && policy.manualFailback();
+            return waiting && barred && policy.manualFailback() && !loweredByDrill();
         }
 
         boolean mayBeReleased() {
@@ -428,9 +491,13 @@ public final class TierSelection {
                 return false;
             }
             barred = false;
+            beginRamp(nowNanos);
+            return true;
+        }
+
+        private void beginRamp(long nowNanos) {
             ramping = true;
             sinceNanos = nowNanos - policy.rampInterval().toNanos();
-            return true;
         }
 
         long nextStepInNanos(long nowNanos) {
