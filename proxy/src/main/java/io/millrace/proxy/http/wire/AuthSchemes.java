@@ -29,6 +29,10 @@ final class AuthSchemes {
                     return true;
                 }
             }
+            if (!Octets.hasComma(b, p, to)) {
+                // The usual case is one long token, which is not worth reading byte by byte.
+                return false;
+            }
             p = elementEnd(b, p, to) + 1;
         }
         return false;

@@ -26,7 +26,7 @@ final class Octets {
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long EACH_ONE = 0x0101_0101_0101_0101L;
     private static final long EACH_SPACE = EACH_ONE * SP;
-    private static final long EACH_DELETE = EACH_ONE * 0x7f;
+    private static final long EACH_COMMA = EACH_ONE * ',';
     private static final long EACH_HIGH_BIT = EACH_ONE << 7;
     private static final long EACH_HYPHEN = EACH_ONE * '-';
     private static final int CASE_BIT = 0x20;
@@ -47,21 +47,19 @@ final class Octets {
     /**
      * Offset of the first byte that may not stand in a field value, or the end of the range.
      *
-     * <p>Why: values are most of a head, so they are looked at eight bytes at a time: a byte below SP or equal to DEL sets its high bit in one of two
-     * differences. A borrow can set bits above such a byte but none below, so the lowest bit set is true. HTAB sets it, too, and is passed by.
+     * <p>Why: values are most of a head, so they are looked at sixteen bytes at a time.
      */
     static int fieldValueEnd(byte[] bytes, int from, int to) {
         int p = from;
-        while (p + Long.BYTES <= to) {
-            long word = (long) WORDS.get(bytes, p);
-            long notDelete = word ^ EACH_DELETE;
-            long suspect = ((word - EACH_SPACE) & ~word | (notDelete - EACH_ONE) & ~notDelete) & EACH_HIGH_BIT;
-            if (suspect == 0) {
-                p += Long.BYTES;
+        while (p <= to - 2 * Long.BYTES) {
+            long first = controls(word(bytes, p));
+            long second = controls(word(bytes, p + Long.BYTES));
+            if ((first | second) == 0) {
+                p += 2 * Long.BYTES;
                 continue;
             }
-            p += Long.numberOfTrailingZeros(suspect) / Byte.SIZE;
-            if (bytes[p] != HTAB) {
+            p += (first != 0 ? Long.numberOfTrailingZeros(first) : Long.SIZE + Long.numberOfTrailingZeros(second)) >>> 3;
+            if (!fieldValue(bytes[p])) {
                 return p;
             }
             p++;
@@ -70,6 +68,26 @@ final class Octets {
             p++;
         }
         return p;
+    }
+
+    /** Sets the high bit of the first byte below SP or equal to DEL. A carry or borrow can mark other bytes as well. */
+    private static long controls(long word) {
+        return (word - EACH_SPACE | word + EACH_ONE) & ~word & EACH_HIGH_BIT;
+    }
+
+    /** Whether the range holds a comma. It is searched eight bytes at a time. */
+    static boolean hasComma(byte[] bytes, int from, int to) {
+        int p = from;
+        for (; p <= to - Long.BYTES; p += Long.BYTES) {
+            long others = word(bytes, p) ^ EACH_COMMA;
+            if ((others - EACH_ONE & ~others & EACH_HIGH_BIT) != 0) {
+                return true;
+            }
+        }
+        while (p < to && bytes[p] != ',') {
+            p++;
+        }
+        return p < to;
     }
 
     /**
