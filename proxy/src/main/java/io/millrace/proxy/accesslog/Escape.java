@@ -18,18 +18,15 @@ enum Escape {
 
     private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    private final boolean[] needed = new boolean[256];
     private final byte[] prefix;
 
     Escape(String prefix) {
         this.prefix = prefix.getBytes(StandardCharsets.US_ASCII);
-        for (int octet = 0; octet < 256; octet++) {
-            needed[octet] = octet < 0x20 || octet >= 0x7f || octet == '"' || octet == '\\';
-        }
     }
 
-    boolean needs(byte octet) {
-        return needed[octet & 0xff];
+    static boolean needs(byte octet) {
+        // Bytes from 0x80 on are negative.
+        return octet < 0x20 || octet == 0x7f || octet == '"' || octet == '\\';
     }
 
     /** Writes one byte in other words. Returns where the next one goes. */

@@ -127,13 +127,11 @@ final class LineBuffer {
     /** Adds text from outside, so that it neither ends a line nor a quoted value. */
     void addEscaped(byte[] source, int from, int to, Escape escape) {
         int clean = from;
-        for (int at = from; at < to; at++) {
-            if (escape.needs(source[at])) {
-                add(source, clean, at);
-                clean = at + 1;
-                if (room(Escape.LONGEST)) {
-                    length = escape.write(source[at], bytes, length);
-                }
+        for (int at = LineScan.plainEnd(source, from, to); at < to; at = LineScan.plainEnd(source, clean, to)) {
+            add(source, clean, at);
+            clean = at + 1;
+            if (room(Escape.LONGEST)) {
+                length = escape.write(source[at], bytes, length);
             }
         }
         add(source, clean, to);

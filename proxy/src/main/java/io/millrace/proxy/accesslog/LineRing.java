@@ -23,6 +23,7 @@ final class LineRing {
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong taken = new AtomicLong();
     private long knownTaken;
+    private long batchStart;
 
     /** @param capacityBytes rounded up to a power of two */
     LineRing(int capacityBytes) {
@@ -50,13 +51,13 @@ final class LineRing {
         return true;
     }
 
-    /** Whether more than half of it is in use. Threading: that of {@link #tryOffer}. */
-    boolean crowded() {
-        if (written.getPlain() - knownTaken <= bytes.capacity() / 2) {
+    /** Returns true once for each quarter of the capacity that was added. Threading: that of {@link #tryOffer}. */
+    boolean completesBatch() {
+        if (written.getPlain() - batchStart < bytes.capacity() / 4) {
             return false;
         }
-        knownTaken = taken.getAcquire();
-        return written.getPlain() - knownTaken > bytes.capacity() / 2;
+        batchStart = written.getPlain();
+        return true;
     }
 
     /** Where the last line ends that is there now, for {@link #peek}. */

@@ -19,9 +19,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class LineSink {
 
-    /* The thread looks into the rings, and sleeps when they are empty. A worker whose ring is half full wakes it. */
+    /*
+     * The thread empties the rings on a timer, slow enough that a busy log is written in large batches. A worker wakes it only after
+     * each quarter of a ring, which leaves three quarters for the time that it takes to get a CPU.
+     */
     private static final Logger LOG = LoggerFactory.getLogger(LineSink.class);
-    private static final long SHORTEST_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SHORTEST_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONGEST_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String name;
@@ -83,10 +86,9 @@ public final class LineSink {
     /** Queues a line, with its line feed, from a thread that is not a worker. It never waits for the destination. */
     synchronized void writeShared(byte[] line) {
         LineRing ring = rings[pens.length];
-        boolean crowdedBefore = ring.crowded();
         if (!ring.tryOffer(line, line.length)) {
             dropped.increment();
-        } else if (!crowdedBefore && ring.crowded()) {
+        } else if (ring.completesBatch()) {
             wake();
         }
     }
@@ -173,7 +175,7 @@ public final class LineSink {
             lost = 1;
             throw e;
         } finally {
-            lines.add(count(next, next.position()) - lost);
+            lines.add(LineScan.countLines(next, next.position()) - lost);
             dropped.add(lost);
             ring.taken(next.position());
         }
@@ -184,22 +186,11 @@ public final class LineSink {
         for (LineRing ring : rings) {
             long end = ring.end();
             for (ByteBuffer next = ring.peek(end); next.hasRemaining(); next = ring.peek(end)) {
-                dropped.add(count(next, next.limit()));
+                dropped.add(LineScan.countLines(next, next.limit()));
                 ring.taken(next.limit());
                 lastLinesLost = true;
             }
         }
-    }
-
-    /** How many lines end before {@code end}. */
-    private static int count(ByteBuffer bytes, int end) {
-        int count = 0;
-        for (int at = 0; at < end; at++) {
-            if (bytes.get(at) == '\n') {
-                count++;
-            }
-        }
-        return count;
     }
 
     private interface Step {

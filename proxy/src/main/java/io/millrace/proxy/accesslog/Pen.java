@@ -8,7 +8,6 @@ final class Pen {
     private final LineSink sink;
     private final LineRing ring;
     private final LineWriter writer = new LineWriter();
-    private boolean crowded;
     private long sparingSecond;
     private int sparingLines;
 
@@ -37,10 +36,7 @@ final class Pen {
         log.format().write(record, writer);
         if (!ring.tryOffer(writer.line().bytes(), writer.line().length())) {
             sink.dropped().increment();
-        }
-        boolean crowdedBefore = crowded;
-        crowded = ring.crowded();
-        if (crowded && !crowdedBefore) {
+        } else if (ring.completesBatch()) {
             sink.wake();
         }
     }

@@ -35,14 +35,16 @@ class LineRingTest {
     }
 
     @Test
-    void itIsCrowdedAboveHalf() {
+    void eachQuarterCompletesOneBatchWhateverWasTaken() {
         LineRing ring = new LineRing(16);
-        offer(ring, "12345678");
-        assertThat(ring.crowded()).isFalse();
-        offer(ring, "9");
-        assertThat(ring.crowded()).isTrue();
+        offer(ring, "123");
+        assertThat(ring.completesBatch()).isFalse();
+        offer(ring, "4");
+        assertThat(ring.completesBatch()).isTrue();
+        assertThat(ring.completesBatch()).isFalse();
         take(ring, 1);
-        assertThat(ring.crowded()).isFalse();
+        offer(ring, "5678");
+        assertThat(ring.completesBatch()).isTrue();
     }
 
     @Test

@@ -58,7 +58,8 @@ final class Octets {
                 p += 2 * Long.BYTES;
                 continue;
             }
-            p += (first != 0 ? Long.numberOfTrailingZeros(first) : Long.SIZE + Long.numberOfTrailingZeros(second)) >>> 3;
+            p += (first != 0 ? Long.numberOfTrailingZeros(first) : Long.SIZE + Long.numberOfTrailingZeros(second))
+                    >>> 3;
             if (!fieldValue(bytes[p])) {
                 return p;
             }

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 /** The scans that read several bytes at a time agree with plain loops. */
 class WordScanTest {
 
-    private static final byte[] EDGES = {0, '\t', '\r', 0x1f, ' ', '+', ',', '-', 0x7e, 0x7f, -128, -84, -2, -1, -1, -1};
+    private static final byte[] EDGES = {0, '\t', '\r', 0x1f, ' ', '+', ',', '-', 0x7e, 0x7f, -128, -84, -2, -1, -1, -1
+    };
 
     @Test
     void scansAgreeWithPlainLoops() {
@@ -27,7 +28,9 @@ class WordScanTest {
                 valueEnd = Octets.fieldValue(bytes[p]) ? valueEnd : p;
                 comma |= bytes[p] == ',';
             }
-            assertThat(Octets.fieldValueEnd(bytes, from, to)).as("round %d", round).isEqualTo(valueEnd);
+            assertThat(Octets.fieldValueEnd(bytes, from, to))
+                    .as("round %d", round)
+                    .isEqualTo(valueEnd);
             assertThat(Octets.hasComma(bytes, from, to)).as("round %d", round).isEqualTo(comma);
         }
     }
