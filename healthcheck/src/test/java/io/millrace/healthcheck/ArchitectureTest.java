@@ -35,6 +35,7 @@ class ArchitectureTest {
     private static final List<String> ORDER = List.of(
             ".alarm",
             ".pool",
+            ".link",
             ".event",
             ".schedule",
             ".name",

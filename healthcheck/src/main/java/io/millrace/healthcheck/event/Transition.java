@@ -66,7 +66,20 @@ public record Transition(
         NAME_BACK(false),
         /** A GeoIP file of the traffic manager changed and cannot be read. */
         GEOIP_FAILED(true),
-        GEOIP_RELOADED(false);
+        GEOIP_RELOADED(false),
+        /** A link failed towards a zone. */
+        LINK_DOWN(true),
+        /** Its hold-down ended. */
+        LINK_UP(false),
+        /** A zone moved to its backup links. */
+        LINK_FAILOVER(true),
+        LINK_FAILBACK(false),
+        /** The remaining links could not carry the load if this one failed. */
+        LINK_CAPACITY_LOW(true),
+        LINK_CAPACITY_OK(false),
+        /** Most source ports of a link are in use. */
+        PORTS_LOW(true),
+        PORTS_OK(false);
 
         private final boolean trouble;
 
@@ -100,7 +113,15 @@ public record Transition(
                         NAME_LOST,
                         NAME_BACK,
                         GEOIP_FAILED,
-                        GEOIP_RELOADED -> true;
+                        GEOIP_RELOADED,
+                        LINK_DOWN,
+                        LINK_UP,
+                        LINK_FAILOVER,
+                        LINK_FAILBACK,
+                        LINK_CAPACITY_LOW,
+                        LINK_CAPACITY_OK,
+                        PORTS_LOW,
+                        PORTS_OK -> true;
             };
         }
     }

@@ -28,6 +28,11 @@ public record MemberPlan(
         return admin == AdminState.READY && weight > 0;
     }
 
+    /** The same member with another check. */
+    public MemberPlan withCheck(Check other) {
+        return new MemberPlan(name, zone, tier, weight, admin, other, passOver, traffic);
+    }
+
     /** The same member as an operator wants it. */
     MemberPlan with(AdminState otherAdmin, int otherWeight) {
         return new MemberPlan(name, zone, tier, otherWeight, otherAdmin, check, passOver, traffic);

@@ -1,6 +1,10 @@
 package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.event.Journal;
+import io.millrace.healthcheck.link.LinkAwareChecker;
+import io.millrace.healthcheck.link.LinkMonitor;
+import io.millrace.healthcheck.link.LinkPlan;
+import io.millrace.healthcheck.link.ZonePlan;
 import io.millrace.healthcheck.outlier.News;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.outlier.UrgentNews;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -59,7 +64,8 @@ public final class Monitor {
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final Journal journal;
-    private final Checker checker;
+    private final LinkMonitor links;
+    private final LinkAwareChecker checker;
     private final UrgentNews news;
     private final Watch watch;
     private ScheduledFuture<?> ticking;
@@ -81,7 +87,13 @@ public final class Monitor {
         this.nanoClock = nanoClock;
         this.journal = new Journal(wallClock);
         this.news = new UrgentNews(() -> loop.execute(this::hear));
-        this.checker = new Checker(loop, prober, nanoClock, seed, mostInFlight, new Results());
+        this.links = new LinkMonitor(
+                loop,
+                nanoClock,
+                journal,
+                listener -> new Checker(loop, prober, nanoClock, seed, mostInFlight, listener),
+                new Results());
+        this.checker = links.checker();
         this.watch = new Watch(journal, checker, news, seed);
     }
 
@@ -94,13 +106,25 @@ public final class Monitor {
      * {@link #stop}; then nothing changes.
      */
     public void apply(List<WatchedPool> pools) {
+        apply(pools, List.of(), List.of());
+    }
+
+    /** The same for pools whose zones are reached over links. Each endpoint has its first choice of links on return. */
+    public void apply(List<WatchedPool> pools, List<LinkPlan> linkPlans, List<ZonePlan> zones) {
         onLoop(() -> {
             refuseWhenStopped();
+            Watch.refuseDoubles(pools);
+            links.plan(linkPlans, zones);
             long nowNanos = nanoClock.getAsLong();
             watch.apply(pools, nowNanos);
             scheduleTick(nowNanos);
             return null;
         });
+    }
+
+    /** Runs {@code work} on the loop and waits for it. After {@link #stop} it returns {@code otherwise}. */
+    public <T> T withLinks(Function<LinkMonitor, T> work, T otherwise) {
+        return stopped ? otherwise : onLoop(() -> work.apply(links));
     }
 
     /** Probes the DOWN members of a pool sooner, because traffic waits for one of them. Does not wait for the loop. */
@@ -240,6 +264,7 @@ public final class Monitor {
         if (!stopped) {
             onLoop(() -> {
                 stopped = true;
+                links.plan(List.of(), List.of());
                 watch.apply(List.of(), nanoClock.getAsLong());
                 stopTicking();
                 return null;

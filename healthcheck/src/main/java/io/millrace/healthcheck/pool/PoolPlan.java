@@ -38,7 +38,7 @@ public record PoolPlan(
     }
 
     /** This pool with the same members in other states. */
-    PoolPlan with(List<MemberPlan> others) {
+    public PoolPlan with(List<MemberPlan> others) {
         return new PoolPlan(name, localZone, tiers, slowStart, ejection, others, firstCheck);
     }
 }

@@ -3,11 +3,11 @@ package io.millrace.healthcheck.pool;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
+import io.millrace.healthcheck.link.LinkAwareChecker;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
-import io.millrace.healthcheck.schedule.Checker;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ final class Watch {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
     private final Journal journal;
-    private final Checker checker;
+    private final LinkAwareChecker checker;
     private final UrgentNews news;
     private final SplittableRandom seeds;
     private final Overrides overrides = new Overrides();
@@ -92,7 +92,7 @@ final class Watch {
         }
     }
 
-    Watch(Journal journal, Checker checker, UrgentNews news, long seed) {
+    Watch(Journal journal, LinkAwareChecker checker, UrgentNews news, long seed) {
         this.journal = journal;
         this.checker = checker;
         this.news = news;
@@ -174,7 +174,6 @@ final class Watch {
     }
 
     private void apply(List<WatchedPool> pools, List<Cause> why, long nowNanos) {
-        refuseDoubles(pools);
         Map<String, Entry> before = entries;
         entries = new LinkedHashMap<>();
         for (WatchedPool watched : pools) {
@@ -189,7 +188,7 @@ final class Watch {
         entries.values().forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
     }
 
-    private static void refuseDoubles(List<WatchedPool> pools) {
+    static void refuseDoubles(List<WatchedPool> pools) {
         Set<String> names = new HashSet<>();
         for (WatchedPool watched : pools) {
             if (!names.add(watched.plan().name())) {

@@ -67,7 +67,10 @@ final class IcmpAttempt implements Attempt, Runnable {
             NetworkInterface via = interfaceOfSource();
             InetAddress address = target.address().getAddress();
             while (ended.getCount() > 0) {
-                if (pings.echo().answers(address, via, ROUND_MILLIS)) {
+                boolean answers = target.egress() == null
+                        ? pings.echo().answers(address, via, ROUND_MILLIS)
+                        : target.egress().ping(address, ROUND_MILLIS);
+                if (answers) {
                     return ProbeResult.passed(Layer.L3);
                 }
                 ended.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);

@@ -2,6 +2,8 @@ package io.millrace.healthcheck.probe;
 
 import io.millrace.healthcheck.command.CommandRunner;
 import io.millrace.healthcheck.probe.Probe.TlsTrust;
+import io.millrace.healthcheck.verdict.ProbeResult;
+import io.millrace.healthcheck.verdict.ProbeResult.Reason;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 
@@ -39,6 +41,13 @@ public final class NetworkProber implements Prober {
         }
         if (probe instanceof Probe.Tcp) {
             return stream(target, StreamAttempt::pass, listener);
+        }
+        if (probe instanceof Probe.Reach) {
+            return stream(
+                    target,
+                    StreamAttempt::pass,
+                    result -> listener.onResult(
+                            result.reason() == Reason.REFUSED ? ProbeResult.passed(result.layer()) : result));
         }
         if (probe instanceof Probe.Tls tls) {
             return stream(target, secured(tls.trust(), false, StreamAttempt::pass), listener);

@@ -10,6 +10,9 @@ public sealed interface Probe {
     /** Whether somebody accepts connections. */
     record Tcp() implements Probe {}
 
+    /** Whether a TCP connect is answered at all: a refusal passes too. It tests the network, not the server. */
+    record Reach() implements Probe {}
+
     /** Whether somebody finishes a TLS handshake with a certificate that is good. */
     record Tls(TlsTrust trust) implements Probe {}
 

@@ -6,6 +6,7 @@ import io.millrace.healthcheck.verdict.ProbeResult.Layer;
 import io.millrace.healthcheck.verdict.ProbeResult.Outcome;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
 import io.netty.channel.Channel;
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.SocketException;
 
@@ -31,6 +32,23 @@ final class SocketFailure {
                         ? ProbeResult.failed(Layer.L4, Reason.UNREACHABLE, message)
                         : bug(cause);
         };
+    }
+
+    /** Binds a channel to the target's link, if it has one. Returns the result of the attempt if that fails; else null. */
+    static ProbeResult ofBindingOrNull(Channel channel, Target target) {
+        if (target.egress() == null) {
+            return null;
+        }
+        try {
+            target.egress().bind(channel);
+            return null;
+        } catch (IOException cause) {
+            String message = String.valueOf(cause.getMessage());
+            // A lost address or interface, such as that of a tunnel, is a failure of the link.
+            return Errno.isShortage(cause) || Errno.of(cause) == Errno.EADDRINUSE
+                    ? lacking(message)
+                    : ProbeResult.failed(Layer.L3, Reason.UNREACHABLE, message);
+        }
     }
 
     /**

@@ -88,6 +88,11 @@ final class StreamAttempt extends ChannelInboundHandlerAdapter implements Attemp
             end(SocketFailure.connecting(refused));
             return;
         }
+        ProbeResult unbound = SocketFailure.ofBindingOrNull(channel, target);
+        if (unbound != null) {
+            end(unbound);
+            return;
+        }
         InetSocketAddress source = target.source() == null ? null : new InetSocketAddress(target.source(), 0);
         channel.connect(target.address(), source).addListener(this);
     }

@@ -70,6 +70,11 @@ final class UdpAttempt extends SimpleChannelInboundHandler<DatagramPacket> imple
             endLater(SocketFailure.connecting(registered.cause()));
             return;
         }
+        ProbeResult unbound = SocketFailure.ofBindingOrNull(channel, target);
+        if (unbound != null) {
+            endLater(unbound);
+            return;
+        }
         InetSocketAddress source = target.source() == null ? null : new InetSocketAddress(target.source(), 0);
         channel.connect(target.address(), source).addListener((ChannelFutureListener) this::connected);
     }

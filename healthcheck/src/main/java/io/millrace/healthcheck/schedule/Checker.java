@@ -48,6 +48,9 @@ public final class Checker {
          * @param startedNanos when its probe started, on the program's clock
          */
         default void onResult(Check check, ProbeResult result, long startedNanos) {}
+
+        /** Called when a probe has started. */
+        default void onStart(Check check, long startedNanos) {}
     }
 
     /**
@@ -264,6 +267,7 @@ public final class Checker {
             }
             flights.start(run, nowNanos);
             plan(run);
+            guarded(run.check(), () -> listener.onStart(run.check(), nowNanos));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.millrace.proxy.config;
 
+import io.millrace.healthcheck.schedule.Check;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param device the network interface that sockets are bound to
  * @param mark the firewall mark, as an unsigned number
  * @param bitsPerSecond the capacity in each direction; 0 if it is not configured
+ * @param healthCheck the link's own check, not yet bound to the link
  */
 @NullMarked
 public record LinkConfig(
@@ -19,7 +22,9 @@ public record LinkConfig(
         List<Setting<InetAddress>> sources,
         @Nullable Setting<String> device,
         @Nullable Setting<Integer> mark,
-        long bitsPerSecond) {
+        long bitsPerSecond,
+        Duration holdDown,
+        @Nullable Check healthCheck) {
 
     /** A value that this machine may reject at start, with its place in the file. */
     public record Setting<T>(T value, Origin origin) {}

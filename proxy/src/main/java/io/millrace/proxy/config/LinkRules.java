@@ -28,6 +28,7 @@ final class LinkRules {
         CrossChecks.refuseRepeated("name", names, Function.identity(), reading);
         for (Located<Values> link : present) {
             CrossChecks.refuseRepeated("address", sources(link.value()), IpLiteral::text, reading);
+            LinkCheckSpec.check(link.value(), reading);
             if (link.value().of(LinkSpec.NAME) != null) {
                 links.putIfAbsent(link.value().of(LinkSpec.NAME), link.value());
             }
@@ -116,7 +117,7 @@ final class LinkRules {
     }
 
     /** A refused source address may be of either family. */
-    private static boolean reaches(Values link, InetAddress address) {
+    static boolean reaches(Values link, InetAddress address) {
         List<Located<InetAddress>> sources = link.items(LinkSpec.SOURCE);
         return sources.isEmpty()
                 || sources.stream()

@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -43,7 +44,14 @@ final class LinkSpec {
             "none",
             "Capacity in each direction. It weights the link and is not enforced as a limit");
 
-    static final Section SECTION = new Section(List.of(NAME, SOURCE, INTERFACE, MARK, BANDWIDTH));
+    private static final Key<Duration> HOLD_DOWN = Key.withDefault(
+            "hold-down",
+            Scalars.duration("0s", "24h"),
+            "10s",
+            "How long a failed link must work again before traffic returns; up to 8 times as long if it flaps");
+
+    static final Section SECTION =
+            new Section(List.of(NAME, SOURCE, INTERFACE, MARK, BANDWIDTH, HOLD_DOWN, LinkCheckSpec.HEALTH_CHECK));
 
     static final Key<List<Located<Values>>> LINKS = Key.optional(
             "links",
@@ -74,7 +82,9 @@ final class LinkSpec {
                         .toList(),
                 setting(link, INTERFACE, reading),
                 setting(link, MARK, reading),
-                Objects.requireNonNullElse(link.of(BANDWIDTH), 0L));
+                Objects.requireNonNullElse(link.of(BANDWIDTH), 0L),
+                link.of(HOLD_DOWN),
+                LinkCheckSpec.build(link));
     }
 
     private static <T> LinkConfig.@Nullable Setting<T> setting(Values link, Key<T> key, Reading reading) {

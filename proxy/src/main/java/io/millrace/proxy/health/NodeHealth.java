@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -57,6 +58,8 @@ public final class NodeHealth implements AutoCloseable {
     private final NetworkProber prober;
     private final Monitor monitor;
     private final Alarms alarms;
+    private final LinkHealth links;
+    private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
     private final Consumer<Path> forgetting = this::forgetTrust;
     private volatile Standing shown;
     private boolean closed;
@@ -76,6 +79,9 @@ public final class NodeHealth implements AutoCloseable {
         monitor = new Monitor(wire, prober, NanoClock::now, WallClock.source(), seed, mostInFlight);
         alarms = new Alarms(NanoClock::now, seed, WallClock.source(), this::pools);
         monitor.journal().listen(alarms);
+        links = new LinkHealth(monitor, loop.loop());
+        openProblems.add(links::isOpen);
+        trackProblems(event -> false);
         shown = Standing.of(List.of(), NanoClock.now());
     }
 
@@ -88,13 +94,15 @@ public final class NodeHealth implements AutoCloseable {
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         alarms.apply(called);
         loop.loop().execute(prober::forgetTrust);
-        monitor.apply(pools.stream()
-                .map(pool -> new WatchedPool(
-                        pool.plan(),
-                        new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
-                        pool::picksByTier,
-                        member -> abandon(pool.endpoints(), member)))
-                .toList());
+        links.apply(
+                pools,
+                pools.stream()
+                        .map(pool -> new WatchedPool(
+                                LinkPlans.of(pool),
+                                new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
+                                pool::picksByTier,
+                                member -> abandon(pool.endpoints(), member)))
+                        .toList());
         shown = read();
     }
 
@@ -167,9 +175,19 @@ public final class NodeHealth implements AutoCloseable {
         alarms.retainHostNames(used);
     }
 
-    /** As {@link Alarms#trackProblems}. */
+    /** As {@link Alarms#trackProblems}, beside the tests of {@link #alsoTrackProblems}. */
     public void trackProblems(Predicate<Transition> isOpen) {
-        alarms.trackProblems(isOpen);
+        alarms.trackProblems(
+                event -> isOpen.test(event) || openProblems.stream().anyMatch(each -> each.test(event)));
+    }
+
+    /** Adds a test for open problems that stays for the life of the node. */
+    public void alsoTrackProblems(Predicate<Transition> isOpen) {
+        openProblems.add(isOpen);
+    }
+
+    public LinkHealth links() {
+        return links;
     }
 
     /** As {@link Alarms#refreshProblems}. */

@@ -10,13 +10,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The system calls of Linux that neither Java's own classes nor Netty's have.
  *
  * <p>Threading: any. Limits: x86-64 and AArch64. {@link JnaSyscall} makes them where Java has no {@code java.lang.foreign}, or no leave for it
- * ({@code --enable-native-access}); where that cannot be loaded either, there are none, so nothing but speed may depend on them.
+ * ({@code --enable-native-access}); where that cannot be loaded either, there are none, so nothing but speed and pings over a link may depend on them.
  *
  * <p>Why: by number, through syscall(2), since the C library of Debian 12 has no functions for some. The package is asked for by name, since Java 17
  * lacks it; a native library of our own would have to be built for each processor.
  */
 public enum SystemCall {
     FCNTL(72, 25),
+    SOCKET(41, 198),
     SCHED_SETATTR(314, 274),
     SCHED_GETATTR(315, 275);
 

@@ -101,6 +101,7 @@ public final class Node {
         tls = new NodeTls(health);
         logs = new NodeLogs(count);
         links = new NodeLinks(workers.all());
+        health.links().attach(links.links());
         listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener());
         gtm = new NodeGtm(
                 health,

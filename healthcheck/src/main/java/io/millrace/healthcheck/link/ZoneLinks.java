@@ -1,0 +1,188 @@
+package io.millrace.healthcheck.link;
+
+import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.event.Cause;
+import io.millrace.healthcheck.event.Change;
+import io.millrace.healthcheck.event.Journal;
+import io.millrace.healthcheck.event.Times;
+import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.schedule.Check;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which links each endpoint of one zone uses, and records the changes. A reload keeps the object. */
+@NullMarked
+final class ZoneLinks {
+
+    private static final class Member {
+        private final ZonePlan.Endpoint plan;
+        private final @Nullable MultiLinkCheck check;
+        private @Nullable LinkChoice choice;
+
+        Member(ZonePlan.Endpoint plan, @Nullable MultiLinkCheck check) {
+            this.plan = plan;
+            this.check = check;
+        }
+
+        @Nullable
+        LinkResults over(String link) {
+            return check == null ? null : check.over(link);
+        }
+    }
+
+    private final String pool;
+    private final String zone;
+    private final Journal journal;
+    private Map<String, ZoneLink> links = Map.of();
+    private List<Member> members = List.of();
+
+    /** The links whose last event was LINK_DOWN, with its cause. */
+    private final Map<String, Cause> reportedDown = new HashMap<>();
+
+    /** Why the zone uses its backup links; empty while it does not. */
+    private List<Cause> failover = List.of();
+
+    ZoneLinks(String pool, String zone, Journal journal) {
+        this.pool = pool;
+        this.zone = zone;
+        this.journal = journal;
+    }
+
+    void configure(ZonePlan plan, Map<String, MonitoredLink> byName, Map<Check, MultiLinkCheck> checks) {
+        members = plan.endpoints().stream()
+                .map(each -> new Member(each, each.check() == null ? null : checks.get(each.check())))
+                .toList();
+        Map<String, ZoneLink> next = new LinkedHashMap<>();
+        Stream.concat(plan.primary().stream(), plan.backup().stream()).forEach(name -> {
+            MonitoredLink link = Objects.requireNonNull(byName.get(name), name);
+            ZoneLink known = links.get(name);
+            ZoneLink zoneLink = known == null ? new ZoneLink(link) : known;
+            List<LinkResults> results = members.stream()
+                    .map(member -> member.over(name))
+                    .filter(Objects::nonNull)
+                    .toList();
+            zoneLink.configure(link, plan.backup().contains(name), results);
+            next.put(name, zoneLink);
+        });
+        links = next;
+        reportedDown.keySet().retainAll(next.keySet());
+    }
+
+    Iterable<ZoneLink> links() {
+        return links.values();
+    }
+
+    /** Decides, publishes and records. Returns how long until a hold-down ends; 0 if there is none. */
+    long decide(long nowNanos) {
+        links.values().forEach(link -> link.update(nowNanos));
+        if (links.values().stream().noneMatch(ZoneLink::carries)) {
+            links.values().forEach(ZoneLink::endHoldDown);
+        }
+        members.forEach(this::publish);
+        links.values().forEach(link -> recordLink(link, nowNanos));
+        recordRole(nowNanos);
+        return links.values().stream()
+                .mapToLong(link -> link.remainingHoldDownNanos(nowNanos))
+                .filter(nanos -> nanos > 0)
+                .min()
+                .orElse(0);
+    }
+
+    private void publish(Member member) {
+        List<LinkChoice.Candidate> candidates = new ArrayList<>(links.size());
+        links.forEach((name, link) -> {
+            if (member.plan.links().contains(name)) {
+                candidates.add(new LinkChoice.Candidate(name, link.backup(), link.condition(member.over(name))));
+            }
+        });
+        LinkChoice choice = LinkChoice.of(candidates);
+        if (!choice.equals(member.choice)) {
+            member.choice = choice;
+            member.plan.onChoice().accept(choice);
+        }
+    }
+
+    private void recordLink(ZoneLink link, long nowNanos) {
+        String name = link.link().name();
+        String subject = ZoneLinkStatus.subject(name, zone);
+        Cause reported = reportedDown.get(name);
+        if (link.failed() || link.drilled()) {
+            // A real failure during a drill is news too.
+            if (reported == null || (reported.drill() != null && link.failed())) {
+                Cause cause = whyUnusable(link);
+                reportedDown.put(name, cause);
+                record(Kind.LINK_DOWN, subject, "UP", "DOWN", List.of(cause), nowNanos);
+            }
+        } else if (reported != null) {
+            reportedDown.remove(name);
+            record(Kind.LINK_UP, subject, "DOWN", "UP", endOfDrill(List.of(reported)), nowNanos);
+        }
+    }
+
+    private void recordRole(long nowNanos) {
+        List<ZoneLink> primary =
+                links.values().stream().filter(link -> !link.backup()).toList();
+        boolean primaryUsable = primary.stream().anyMatch(ZoneLink::usable);
+        if (failover.isEmpty() && !primaryUsable && links.values().stream().anyMatch(ZoneLink::usable)) {
+            failover = primary.stream().map(ZoneLinks::whyUnusable).toList();
+            record(Kind.LINK_FAILOVER, "zone " + zone, "primary links", "backup links", failover, nowNanos);
+        } else if (!failover.isEmpty() && primaryUsable) {
+            record(Kind.LINK_FAILBACK, "zone " + zone, "backup links", "primary links", endOfDrill(failover), nowNanos);
+            failover = List.of();
+        }
+    }
+
+    private static Cause whyUnusable(ZoneLink link) {
+        String name = link.link().name();
+        if (link.failed()) {
+            return Cause.seen(name + ": " + link.cause());
+        }
+        return link.drilled()
+                ? Cause.ofDrill(link.link().overrides().drill(), name + " is taken out")
+                : Cause.seen(name + " is drained");
+    }
+
+    /** Marks a recovery as part of the drill that caused the failure, if one did. */
+    private static List<Cause> endOfDrill(List<Cause> ofFailure) {
+        return ofFailure.stream()
+                .filter(cause -> cause.drill() != null)
+                .map(cause -> Cause.ofDrill(cause.drill(), "ended"))
+                .limit(1)
+                .toList();
+    }
+
+    private void record(Kind kind, String subject, String before, String after, List<Cause> causes, long nowNanos) {
+        journal.record(new Change(kind, pool, subject, before, after, causes, Times.UNKNOWN), nowNanos);
+    }
+
+    Stream<ZoneLinkStatus> status(long nowNanos) {
+        return links.values().stream()
+                .map(link -> new ZoneLinkStatus(
+                        link.link().name(),
+                        pool,
+                        zone,
+                        link.backup(),
+                        link.state(),
+                        isActive(link.link().name()),
+                        link.link().drained(),
+                        link.drilled(),
+                        link.cause(),
+                        link.remainingHoldDownNanos(nowNanos),
+                        !failover.isEmpty()));
+    }
+
+    private boolean isActive(String link) {
+        return members.stream()
+                .filter(member ->
+                        member.check == null || !member.plan.healthCheck() || member.check.health() != Health.DOWN)
+                .anyMatch(member ->
+                        member.choice != null && member.choice.active().contains(link));
+    }
+}

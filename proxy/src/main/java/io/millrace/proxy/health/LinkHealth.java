@@ -1,0 +1,228 @@
+package io.millrace.proxy.health;
+
+import io.millrace.healthcheck.event.Cause;
+import io.millrace.healthcheck.event.Change;
+import io.millrace.healthcheck.event.Times;
+import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.link.LinkMonitor;
+import io.millrace.healthcheck.link.ZoneLinkStatus;
+import io.millrace.healthcheck.link.ZonePlan;
+import io.millrace.healthcheck.pool.Monitor;
+import io.millrace.healthcheck.pool.WatchedPool;
+import io.millrace.proxy.egress.EndpointLinks;
+import io.millrace.proxy.egress.Link;
+import io.millrace.proxy.egress.Links;
+import io.millrace.proxy.health.LinkRates.Traffic;
+import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.upstream.Endpoint;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health and load of a node's links: it joins them with the health check library, measures their traffic and raises
+ * the alarm of the 50 % rule. Threading: any thread but a worker; the work runs on the health thread.
+ */
+@NullMarked
+public final class LinkHealth {
+
+    private record Suspicion(String pool, String zone, String link) {}
+
+    private final Monitor monitor;
+    private final EventLoop loop;
+    private final Set<Suspicion> suspicions = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Links registry;
+    private volatile List<Link> links = List.of();
+    private volatile Map<EndpointLinks, Endpoint.Identity> endpoints = Map.of();
+
+    // Owned by the health thread.
+    private final LinkRates rates = new LinkRates();
+    private final Set<String> warned = new HashSet<>();
+    private LinkMonitor.Overrides overrides = LinkMonitor.Overrides.NONE;
+    private @Nullable ScheduledFuture<?> sampling;
+
+    LinkHealth(Monitor monitor, EventLoop loop) {
+        this.monitor = monitor;
+        this.loop = loop;
+    }
+
+    /** Watches these links from the next {@link NodeHealth#apply} on. */
+    public void attach(Links all) {
+        registry = all;
+        all.listener((endpoint, link, reason) -> suspect(endpoint, link));
+    }
+
+    /** Hands the pools to the monitor, together with their links. */
+    void apply(Collection<Pool> pools, List<WatchedPool> watched) {
+        Links all = registry;
+        List<Link> next = all == null ? List.of() : all.all();
+        List<ZonePlan> zones = pools.stream().flatMap(LinkPlans::zonesOf).toList();
+        Map<EndpointLinks, Endpoint.Identity> identities = new HashMap<>();
+        for (Pool pool : pools) {
+            for (Endpoint endpoint : pool.endpoints()) {
+                if (endpoint.linksOrNull() != null) {
+                    identities.put(endpoint.linksOrNull(), endpoint.identity());
+                }
+            }
+        }
+        endpoints = identities;
+        monitor.apply(watched, next.stream().map(LinkPlans::of).toList(), zones);
+        links = next;
+        loop.execute(this::sampleWhileNeeded);
+    }
+
+    /* Runs on a worker. At most one task waits for each link and zone. */
+    private void suspect(EndpointLinks endpoint, Link link) {
+        Endpoint.Identity identity = endpoints.get(endpoint);
+        if (identity == null) {
+            return;
+        }
+        Suspicion suspicion = new Suspicion(identity.pool(), identity.zone(), link.name());
+        if (suspicions.add(suspicion) && !loop.isShuttingDown()) {
+            loop.execute(() -> {
+                suspicions.remove(suspicion);
+                monitor.withLinks(
+                        monitored -> {
+                            monitored.suspect(suspicion.pool(), suspicion.zone(), suspicion.link());
+                            return true;
+                        },
+                        false);
+            });
+        }
+    }
+
+    /** Replaces the set of drained links. */
+    public void setDrained(Set<String> drained) {
+        monitor.withLinks(
+                monitored -> override(
+                        monitored,
+                        new LinkMonitor.Overrides(
+                                drained, overrides.drill(), overrides.failed(), overrides.failingProbes())),
+                false);
+    }
+
+    /** Replaces what a drill does to links; the arguments are those of {@link LinkMonitor.Overrides}. */
+    public void setDrill(String drill, Set<String> failed, Set<String> failingProbes) {
+        monitor.withLinks(
+                monitored -> override(
+                        monitored, new LinkMonitor.Overrides(overrides.drained(), drill, failed, failingProbes)),
+                false);
+    }
+
+    private boolean override(LinkMonitor monitored, LinkMonitor.Overrides next) {
+        overrides = next;
+        monitored.setOverrides(next);
+        return true;
+    }
+
+    /** All links, in the order of the configuration. */
+    public List<LinkStatus> status() {
+        return links.isEmpty() ? List.of() : monitor.withLinks(this::status, List.of());
+    }
+
+    /** What the loss of links would do now, at the peak of the last 24 hours. */
+    public LinkHeadroom headroom() {
+        return links.isEmpty()
+                ? LinkHeadroom.NONE
+                : monitor.withLinks(monitored -> headroom(monitored.status(), rates.lastDay()), LinkHeadroom.NONE);
+    }
+
+    private LinkHeadroom headroom(List<ZoneLinkStatus> zones, List<Map<String, Traffic>> samples) {
+        Map<String, Long> bandwidths = links.stream()
+                .collect(Collectors.toMap(Link::name, link -> link.config().bitsPerSecond()));
+        return new LinkHeadroom(zones, bandwidths, samples);
+    }
+
+    private List<LinkStatus> status(LinkMonitor monitored) {
+        List<ZoneLinkStatus> zones = monitored.status();
+        Map<String, List<ZoneLinkStatus>> byLink = zones.stream().collect(Collectors.groupingBy(ZoneLinkStatus::link));
+        LinkHeadroom headroom = headroom(zones, rates.lastMinute());
+        return links.stream()
+                .map(link -> {
+                    Traffic now = rates.current(link.name());
+                    Traffic peak = rates.peak(link.name());
+                    List<LinkLoss> losses = headroom.ofRedundantZones(link.name());
+                    return new LinkStatus(
+                            link,
+                            byLink.getOrDefault(link.name(), List.of()),
+                            now.sent(),
+                            now.received(),
+                            peak.sent(),
+                            peak.received(),
+                            losses.isEmpty() ? null : losses.get(0));
+                })
+                .toList();
+    }
+
+    private void sampleWhileNeeded() {
+        if (sampling == null && !links.isEmpty()) {
+            sampling = loop.scheduleWithFixedDelay(this::sample, 0, 1, TimeUnit.SECONDS);
+        } else if (sampling != null && links.isEmpty()) {
+            sampling.cancel(false);
+            sampling = null;
+            warned.clear();
+        }
+    }
+
+    private void sample() {
+        long nowNanos = NanoClock.now();
+        Map<String, Traffic> bytes = links.stream()
+                .collect(Collectors.toMap(Link::name, link -> new Traffic(link.sentBytes(), link.receivedBytes())));
+        rates.add(bytes, nowNanos);
+        warned.retainAll(bytes.keySet());
+        for (LinkStatus status : status()) {
+            String name = status.link().name();
+            String warning = status.warning();
+            if (warning != null && warned.add(name)) {
+                Cause cause =
+                        overrides.drill().isEmpty() ? Cause.seen(warning) : Cause.ofDrill(overrides.drill(), warning);
+                record(Kind.LINK_CAPACITY_LOW, name, "redundant", "not redundant", List.of(cause), nowNanos);
+            } else if (warning == null && warned.remove(name)) {
+                record(Kind.LINK_CAPACITY_OK, name, "not redundant", "redundant", List.of(), nowNanos);
+            }
+        }
+    }
+
+    private void record(Kind kind, String link, String before, String after, List<Cause> causes, long nowNanos) {
+        Change change =
+                new Change(kind, LinkMonitor.poolOf(link), "link " + link, before, after, causes, Times.UNKNOWN);
+        monitor.journal().record(change, nowNanos);
+    }
+
+    /** Whether {@code event} reports a problem of a link that still exists. Alertmanager alerts resolve when it does not. */
+    boolean isOpen(Transition event) {
+        return switch (event.kind()) {
+            case LINK_DOWN ->
+                zonesOf(event.pool()).stream()
+                        .anyMatch(zone -> (zone.failed() || zone.drilled())
+                                && zone.subject().equals(event.subject()));
+            case LINK_FAILOVER ->
+                zonesOf(event.pool()).stream()
+                        .anyMatch(zone -> zone.onBackup() && event.subject().equals("zone " + zone.zone()));
+            case LINK_CAPACITY_LOW ->
+                status().stream()
+                        .anyMatch(link -> link.warning() != null
+                                && event.pool()
+                                        .equals(LinkMonitor.poolOf(link.link().name())));
+            default -> false;
+        };
+    }
+
+    private List<ZoneLinkStatus> zonesOf(String pool) {
+        return monitor.withLinks(LinkMonitor::status, List.<ZoneLinkStatus>of()).stream()
+                .filter(zone -> zone.pool().equals(pool))
+                .toList();
+    }
+}
