@@ -1,6 +1,7 @@
 package io.millrace.proxy.admin;
 
 import io.millrace.proxy.admin.Routes.Found;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -166,6 +167,16 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         if (answer instanceof Answer.Whole whole) {
             boolean room = server.unsent().hasRoomFor(whole.body().length);
             answer(channel, room ? whole : TOO_MUCH_UNSENT, keepAlive);
+        } else if (answer instanceof Answer.Buffered buffered) {
+            if (server.unsent().hasRoomFor(buffered.body().readableBytes())) {
+                ByteBuf body = buffered.body().retainedDuplicate();
+                send(
+                        channel,
+                        response(HttpResponseStatus.OK, buffered.type(), body, keepAlive && mayGoOn()),
+                        keepAlive);
+            } else {
+                answer(channel, TOO_MUCH_UNSENT, keepAlive);
+            }
         } else if (server.events().full()) {
             Problem full = new Problem(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
@@ -178,9 +189,14 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private void answer(ChannelHandlerContext channel, Answer.Whole answer, boolean keepAlive) {
+        send(channel, response(answer, keepAlive && mayGoOn()), keepAlive);
+    }
+
+    private void send(ChannelHandlerContext channel, FullHttpResponse response, boolean keepAlive) {
         awaitClient(channel);
-        ChannelFuture answered = channel.writeAndFlush(response(answer, keepAlive && mayGoOn()));
-        server.unsent().add(answer.body().length, answered);
+        int size = response.content().readableBytes();
+        ChannelFuture answered = channel.writeAndFlush(response);
+        server.unsent().add(size, answered);
         answered.addListener(written -> {
             if (written.isSuccess() && keepAlive && !ahead && mayGoOn()) {
                 busy = false;
@@ -192,12 +208,15 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     static FullHttpResponse response(Answer.Whole answer, boolean keepAlive) {
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, answer.status(), Unpooled.wrappedBuffer(answer.body()));
-        setCommonFields(response.headers(), answer.type());
-        HttpUtil.setContentLength(response, answer.body().length);
+        return response(answer.status(), answer.type(), Unpooled.wrappedBuffer(answer.body()), keepAlive);
+    }
+
+    private static FullHttpResponse response(HttpResponseStatus status, String type, ByteBuf body, boolean keepAlive) {
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
+        setCommonFields(response.headers(), type);
+        HttpUtil.setContentLength(response, body.readableBytes());
         HttpUtil.setKeepAlive(response, keepAlive);
-        if (answer.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
+        if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
             response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
         }
         return response;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.admin;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletionStage;
 
@@ -8,6 +9,9 @@ sealed interface Answer {
 
     /** A complete body of some type. Ownership: the bytes are not changed any more. */
     record Whole(HttpResponseStatus status, String type, byte[] body) implements Answer {}
+
+    /** A complete body with status 200, in a buffer that its owner reuses. Each connection retains it until it has been sent. */
+    record Buffered(String type, ByteBuf body) implements Answer {}
 
     /**
      * Events as they come, until the client leaves.

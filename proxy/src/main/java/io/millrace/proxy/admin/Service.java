@@ -47,6 +47,7 @@ final class Service {
     private static final int MOST_CONNECTIONS = 1000;
 
     private final Node node;
+    private final Scrapes scrapes;
     private final Reloads reloads;
     private final Reporter reporter;
     private final Steering steering;
@@ -54,6 +55,7 @@ final class Service {
 
     Service(Node node, Reloads reloads) {
         this.node = node;
+        this.scrapes = new Scrapes(out -> PrometheusText.write(node.meters(), out));
         this.reloads = reloads;
         this.reporter = new Reporter(node, reloads);
         this.steering = new Steering(node);
@@ -115,7 +117,7 @@ final class Service {
                         .asking(Map.of("pool", "Also require that this pool has a healthy endpoint; may be repeated"))
                         .or(HttpResponseStatus.SERVICE_UNAVAILABLE)
                         .openToAll(),
-                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics()),
+                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> scrapes.next()),
                 Route.get(
                         "/status",
                         "Show the whole node status",
@@ -238,10 +240,6 @@ final class Service {
                 .filter(pool -> pool.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> missing("pool"));
-    }
-
-    private Answer metrics() {
-        return new Answer.Whole(HttpResponseStatus.OK, PrometheusText.CONTENT_TYPE, node.scrape());
     }
 
     private PoolReport pool(Call call) throws Problem {

@@ -1,16 +1,21 @@
 package io.millrace.proxy.metrics;
 
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
+import io.millrace.proxy.metrics.MeterTable.Column;
+import io.millrace.proxy.metrics.MeterTable.HistogramColumn;
+import io.millrace.proxy.metrics.MeterTable.Row;
+import io.millrace.proxy.metrics.MeterTable.ValueColumn;
 import io.millrace.proxy.tally.Bounds;
 import io.millrace.proxy.tally.Histogram;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -27,29 +32,41 @@ public final class PrometheusText {
 
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    private static final int BYTES_OF_A_LINE = 100;
+    private static final byte[] NO_BOUND = {};
 
-    private static final String[] BOUNDS = IntStream.range(0, Bounds.count())
-            .mapToObj(range -> text(Bounds.seconds(range)))
-            .toArray(String[]::new);
+    private static final byte[][] BOUNDS = IntStream.range(0, Bounds.count())
+            .mapToObj(range -> Labels.encode("le", text(Bounds.seconds(range))))
+            .toArray(byte[][]::new);
 
-    private final StringBuilder text;
+    private final ByteBuf out;
+    private final Map<String, Family> families = new TreeMap<>();
 
-    private PrometheusText(int lines) {
-        text = new StringBuilder(lines * BYTES_OF_A_LINE);
+    /** The meters of one name: the first one's id, and what writes the samples of each, given the name. */
+    private record Family(Meter.Id id, List<Consumer<byte[]>> samples) {}
+
+    private PrometheusText(ByteBuf out) {
+        this.out = out;
     }
 
-    /** All meters of {@code registry}, those of one name together, in the order of names. */
-    public static byte[] of(MeterRegistry registry) {
-        Map<String, List<Meter>> byName = new TreeMap<>();
-        List<Meter> meters = registry.getMeters();
-        for (Meter meter : meters) {
-            byName.computeIfAbsent(name(meter.getId()), name -> new ArrayList<>())
-                    .add(meter);
+    /** Writes all meters of {@code registry}, those of one name together, in the order of names. */
+    public static void write(TableRegistry registry, ByteBuf out) {
+        PrometheusText writer = new PrometheusText(out);
+        registry.registered().forEach(meter -> writer.add(meter.getId(), name -> writer.writeMeter(name, meter)));
+        registry.tables().forEach(writer::addTable);
+        writer.families.forEach(writer::writeFamily);
+    }
+
+    private void add(Meter.Id id, Consumer<byte[]> samples) {
+        families.computeIfAbsent(name(id), name -> new Family(id, new ArrayList<>()))
+                .samples()
+                .add(samples);
+    }
+
+    private <T> void addTable(MeterTable<T> table) {
+        List<Row<T>> rows = table.rows();
+        if (!rows.isEmpty()) {
+            table.columns().forEach(column -> add(column.id(), name -> writeColumn(name, column, rows)));
         }
-        PrometheusText writer = new PrometheusText(meters.size());
-        byName.forEach(writer::writeFamily);
-        return writer.text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     /** What a meter is called in a scrape. */
@@ -58,19 +75,44 @@ public final class PrometheusText {
         return id.getType() == Meter.Type.COUNTER ? name + "_total" : name;
     }
 
-    private void writeFamily(String name, List<Meter> meters) {
-        Meter.Id first = meters.get(0).getId();
-        String help = first.getDescription();
+    private void writeFamily(String name, Family family) {
+        String help = family.id().getDescription();
         if (help != null) {
-            text.append("# HELP ").append(name).append(' ').append(help).append('\n');
+            ByteBufUtil.writeUtf8(out, "# HELP " + name + " " + help + "\n");
         }
-        text.append("# TYPE ").append(name).append(' ').append(type(first)).append('\n');
-        for (Meter meter : meters) {
-            if (meter.measure() instanceof Timed timed) {
-                writeHistogram(name, meter.getId(), timed.histogramOrNull());
-            } else {
+        ByteBufUtil.writeUtf8(out, "# TYPE " + name + " " + type(family.id()) + "\n");
+        byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
+        family.samples().forEach(samples -> samples.accept(encoded));
+    }
+
+    private void writeMeter(byte[] name, Meter meter) {
+        Labels labels = Labels.of(meter.getId().getTagsAsIterable());
+        if (meter.measure() instanceof Timed timed) {
+            writeHistogram(name, labels, timed.histogramOrNull());
+        } else {
+            writeSample(
+                    name,
+                    "",
+                    labels,
+                    Labels.NONE,
+                    NO_BOUND,
+                    meter.measure().iterator().next().getValue());
+        }
+    }
+
+    private <T> void writeColumn(byte[] name, Column<T> column, List<Row<T>> rows) {
+        if (column instanceof ValueColumn<T> values) {
+            Labels extra = Labels.of(column.id().getTagsAsIterable());
+            for (Row<T> row : rows) {
                 writeSample(
-                        name, meter.getId(), meter.measure().iterator().next().getValue());
+                        name, "", row.labels(), extra, NO_BOUND, values.value().applyAsDouble(row.subject()));
+            }
+        } else if (column instanceof HistogramColumn<T> histograms) {
+            for (Row<T> row : rows) {
+                writeHistogram(
+                        name,
+                        row.labels(),
+                        histograms.tally().apply(row.subject()).histogramOrNull(histograms.phase()));
             }
         }
     }
@@ -83,67 +125,50 @@ public final class PrometheusText {
         };
     }
 
-    private void writeSample(String name, Meter.Id id, double value) {
-        if (!Double.isNaN(value)) {
-            text.append(name);
-            writeLabels(id, null);
-            writeValue(value);
-        }
-    }
-
-    private void writeHistogram(String name, Meter.Id id, Histogram histogramOrNull) {
+    private void writeHistogram(byte[] name, Labels labels, Histogram histogramOrNull) {
         if (histogramOrNull == null) {
             return;
         }
         long upToHere = 0;
         for (int range = 0; range < Bounds.count(); range++) {
             upToHere += histogramOrNull.counts()[range];
-            text.append(name).append("_bucket");
-            writeLabels(id, BOUNDS[range]);
-            writeValue(upToHere);
+            writeSample(name, "_bucket", labels, Labels.NONE, BOUNDS[range], upToHere);
         }
-        writeSample(name + "_sum", id, histogramOrNull.sumNanos() / 1e9);
-        writeSample(name + "_count", id, upToHere);
+        writeSample(name, "_sum", labels, Labels.NONE, NO_BOUND, histogramOrNull.sumNanos() / 1e9);
+        writeSample(name, "_count", labels, Labels.NONE, NO_BOUND, upToHere);
     }
 
-    /** @param boundOrNull of the range of a histogram */
-    private void writeLabels(Meter.Id id, String boundOrNull) {
-        char before = '{';
-        for (Tag tag : id.getTagsAsIterable()) {
-            text.append(before).append(tag.getKey()).append("=\"");
-            writeEscaped(tag.getValue());
-            text.append('"');
-            before = ',';
+    /** @param bound the encoded {@code le} label of a histogram's bucket, which comes last */
+    private void writeSample(byte[] name, String suffix, Labels labels, Labels extra, byte[] bound, double value) {
+        if (Double.isNaN(value)) {
+            return;
         }
-        if (boundOrNull != null) {
-            text.append(before).append("le=\"").append(boundOrNull).append('"');
-            before = ',';
-        }
-        if (before == ',') {
-            text.append('}');
-        }
-    }
-
-    private void writeEscaped(String value) {
-        for (int i = 0; i < value.length(); i++) {
-            char each = value.charAt(i);
-            switch (each) {
-                case '\\' -> text.append("\\\\");
-                case '"' -> text.append("\\\"");
-                case '\n' -> text.append("\\n");
-                default -> text.append(each);
-            }
-        }
-    }
-
-    private void writeValue(double value) {
-        text.append(' ');
-        if (value == (long) value) {
-            text.append((long) value);
+        out.writeBytes(name);
+        ByteBufUtil.writeAscii(out, suffix);
+        int brace = out.writerIndex();
+        out.writeByte('{');
+        labels.writeMerged(extra, out);
+        out.writeBytes(bound);
+        if (out.writerIndex() == brace + 1) {
+            out.writerIndex(brace);
         } else {
-            text.append(text(value));
+            // Replaces the comma after the last label.
+            out.setByte(out.writerIndex() - 1, '}');
         }
-        text.append('\n');
+        out.writeByte(' ');
+        if (value == (long) value && value >= 0) {
+            writeDigits((long) value);
+        } else {
+            ByteBufUtil.writeAscii(out, text(value));
+        }
+        out.writeByte('\n');
+    }
+
+    private void writeDigits(long value) {
+        if (value >= 10) {
+            writeDigits(value / 10);
+        }
+        out.writeByte('0' + (int) (value % 10));
     }
 
     private static String text(double value) {

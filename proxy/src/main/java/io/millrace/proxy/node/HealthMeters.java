@@ -16,6 +16,7 @@ import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.proxy.health.NodeHealth;
+import io.millrace.proxy.metrics.MeterTable;
 import io.millrace.proxy.tally.Phase;
 import io.millrace.proxy.upstream.Endpoint;
 import java.util.function.ToDoubleFunction;
@@ -168,31 +169,22 @@ final class HealthMeters {
         return status == null ? Double.NaN : status.selection().share(tier);
     }
 
-    void addEndpoint(Registration meters, Endpoint endpoint) {
-        Tags tags = PoolMeters.tags(endpoint);
+    void addEndpointColumns(MeterTable<Endpoint> meters) {
         meters.gauge(
                 "millrace.endpoint.state",
                 "Admin state: 0 ready, 1 draining, 2 maintenance",
-                tags,
-                endpoint,
                 of -> ofMember(of, member -> member.plan().admin().ordinal()));
         meters.gauge(
                 "millrace.endpoint.health",
                 "Health check state: 0 unknown, 1 up, 2 degraded, 3 down",
-                tags,
-                endpoint,
                 of -> ofMember(of, member -> member.health().ordinal()));
         meters.gauge(
                 "millrace.endpoint.ejected",
                 "Ejection state: 0 none, 1 connect backoff, 2 ejected, 3 ejected with its zone",
-                tags,
-                endpoint,
                 of -> ofMember(of, member -> member.ejection().ordinal()));
         meters.counter(
                 "millrace.endpoint.ejections",
                 "Times live traffic put the endpoint into connect backoff or ejected it or its zone",
-                tags,
-                endpoint,
                 of -> ofMember(of, MemberStatus::ejections));
     }
 

@@ -228,10 +228,14 @@ final class ListenerMeters {
                 PolicyCounter::count);
     }
 
-    static void addAnswers(Registration meters, String name, String meaning, Tags tags, Tally tally) {
+    static Tags statusTag(int group) {
+        return Tags.of("status", STATUS[group]);
+    }
+
+    private static void addAnswers(Registration meters, String name, String meaning, Tags tags, Tally tally) {
         for (int digit = 0; digit < Tally.GROUPS; digit++) {
             int group = digit;
-            meters.counter(name, meaning, tags.and("status", STATUS[digit]), tally, of -> of.answers(group));
+            meters.counter(name, meaning, tags.and(statusTag(digit)), tally, of -> of.answers(group));
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.millrace.proxy.accesslog.AccessLog;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
@@ -15,7 +13,7 @@ import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.loop.Transport;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.loop.Workers;
-import io.millrace.proxy.metrics.PrometheusText;
+import io.millrace.proxy.metrics.TableRegistry;
 import io.millrace.proxy.name.HostNames;
 import io.millrace.proxy.otlp.Collectors;
 import io.millrace.proxy.pool.Pool;
@@ -51,7 +49,7 @@ public final class Node {
     private final int descriptorLimit;
     private final int freeDescriptors;
     private final MemoryLimits memoryLimits = MemoryLimits.ofThisProcess();
-    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final TableRegistry meters = new TableRegistry();
     private final NodeHealth health;
     private final HostNames hostNames;
     private final NodeDecisions decisions;
@@ -320,14 +318,9 @@ public final class Node {
     }
 
     /** What the node counts, up to this moment. Threading: any thread but a worker. */
-    public MeterRegistry meters() {
+    public TableRegistry meters() {
         workers.ledger().addUp(NanoClock.now());
         return meters;
-    }
-
-    /** What the node counts as the answer to a scrape, of type {@link PrometheusText#CONTENT_TYPE}. Threading: any thread but a worker. */
-    public byte[] scrape() {
-        return PrometheusText.of(meters());
     }
 
     /** How listeners, pools and endpoints do at this moment. Threading: any thread but a worker. */

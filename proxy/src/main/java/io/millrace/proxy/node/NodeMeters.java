@@ -9,6 +9,7 @@ import io.millrace.proxy.accesslog.LineSink;
 import io.millrace.proxy.health.NodeHealth;
 import io.millrace.proxy.listener.Admission;
 import io.millrace.proxy.listener.Listener;
+import io.millrace.proxy.metrics.TableRegistry;
 import io.millrace.proxy.name.HostNames;
 import io.millrace.proxy.otlp.CallCounters;
 import io.millrace.proxy.otlp.Collectors;
@@ -34,14 +35,16 @@ final class NodeMeters {
     private final MeterRegistry registry;
     private final NodeHealth decided;
     private final HealthMeters health;
+    private final EndpointMetrics endpoints;
     private final HostNames hostNames;
     private final CertificateWatch certificates;
     private final Map<Object, List<Meter>> metersOf = new HashMap<>();
 
-    NodeMeters(MeterRegistry registry, NodeHealth health, HostNames hostNames, CertificateWatch certificates) {
+    NodeMeters(TableRegistry registry, NodeHealth health, HostNames hostNames, CertificateWatch certificates) {
         this.registry = registry;
         this.decided = health;
         this.health = new HealthMeters(health);
+        this.endpoints = new EndpointMetrics(registry, this.health);
         this.hostNames = hostNames;
         this.certificates = certificates;
     }
@@ -81,6 +84,7 @@ final class NodeMeters {
                         .forEach(counter ->
                                 want(wanted, counter, meters -> ListenerMeters.addPolicy(meters, name, counter))));
         snapshot.pools().all().forEach(pool -> wantPool(wanted, pool));
+        endpoints.update(snapshot.pools().all());
         sessions.forEach((pool, tables) ->
                 tables.forEach(table -> want(wanted, table, meters -> addSessions(meters, pool, table))));
         if (gtmOrNull != null) {
@@ -106,11 +110,6 @@ final class NodeMeters {
                 .distinct()
                 .forEach(tier ->
                         wanted.put(new TierOf(pool.name(), tier), meters -> health.addTier(meters, pool.name(), tier)));
-        pool.endpoints()
-                .forEach(endpoint -> want(wanted, endpoint, meters -> {
-                    PoolMeters.addEndpoint(meters, endpoint);
-                    health.addEndpoint(meters, endpoint);
-                }));
     }
 
     /** Meters that a node has from its start to its end. */

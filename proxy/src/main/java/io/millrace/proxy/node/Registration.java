@@ -24,7 +24,7 @@ import java.util.function.ToDoubleFunction;
  */
 final class Registration {
 
-    private static final int[] PERMILLES = {500, 990, 999};
+    static final List<Integer> PERMILLES = List.of(500, 990, 999);
 
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
@@ -71,13 +71,17 @@ final class Registration {
     /** What so many percent of the last minute's latencies did not exceed, to within 1 %: one gauge for each of {@link #PERMILLES}. */
     void percentiles(String name, String meaning, Tags tags, Tally tally, Phase phase) {
         for (int permille : PERMILLES) {
-            String percent =
-                    BigDecimal.valueOf(permille, 1).stripTrailingZeros().toPlainString();
-            gauge(name, meaning, tags.and("percentile", percent), tally, of -> seconds(of, phase, permille));
+            gauge(name, meaning, tags.and(percentileTag(permille)), tally, of -> seconds(of, phase, permille));
         }
     }
 
-    private static double seconds(Tally tally, Phase phase, int permille) {
+    static Tags percentileTag(int permille) {
+        return Tags.of(
+                "percentile",
+                BigDecimal.valueOf(permille, 1).stripTrailingZeros().toPlainString());
+    }
+
+    static double seconds(Tally tally, Phase phase, int permille) {
         long nanos = tally.lastMinuteNanosAt(phase, permille, NanoClock.now());
         return nanos == 0 ? Double.NaN : nanos / 1e9;
     }

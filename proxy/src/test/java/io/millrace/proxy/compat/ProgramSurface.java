@@ -2,14 +2,13 @@ package io.millrace.proxy.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.ConfigSchema;
-import io.millrace.proxy.metrics.PrometheusText;
+import io.millrace.proxy.metrics.Scrape;
+import io.millrace.proxy.metrics.TableRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -155,12 +154,10 @@ final class ProgramSurface {
     }
 
     /** Metric names, types and labels, as Prometheus scrapes them. */
-    static Surface metrics(MeterRegistry registry) {
+    static Surface metrics(TableRegistry registry) {
         Surface surface = new Surface();
         String metric = "";
-        for (String line : new String(PrometheusText.of(registry), StandardCharsets.UTF_8)
-                .lines()
-                .toList()) {
+        for (String line : Scrape.text(registry).lines().toList()) {
             Matcher type = METRIC_TYPE.matcher(line);
             if (type.matches()) {
                 metric = type.group(1);

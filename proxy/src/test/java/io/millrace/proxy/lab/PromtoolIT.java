@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.metrics.Scrape;
 import io.millrace.proxy.testing.EveryMeter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ class PromtoolIT {
     void findsNothingToBlameInAScrape() throws Exception {
         try (EveryMeter metered = EveryMeter.start(folder)) {
             metered.serve(20);
-            byte[] scrape = metered.node().node().scrape();
+            byte[] scrape = Scrape.text(metered.node().node().meters()).getBytes(StandardCharsets.UTF_8);
             ClientRun run = ClientRun.of(scrape, Programs.promtool(), "check", "metrics");
             succeeds(run);
             assertThat(run.errors()).isEmpty();

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.millrace.proxy.tally.Phase;
 import io.millrace.proxy.tally.Tally;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class PrometheusTextTest {
 
-    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    private final TableRegistry registry = new TableRegistry();
 
     @Test
     void metersOfOneNameStandTogetherWithTypeAndMeaning() {
@@ -71,7 +69,7 @@ class PrometheusTextTest {
     }
 
     private String text() {
-        return new String(PrometheusText.of(registry), StandardCharsets.UTF_8);
+        return Scrape.text(registry);
     }
 
     private void gauge(String name, double value) {
