@@ -39,6 +39,7 @@ class ArchitectureTest {
             "admin",
             "admin.report",
             "node",
+            "drill.report",
             "drill",
             "capacity",
             "decision",

@@ -97,11 +97,17 @@ public final class AnswerSet {
 
     /** Does not allocate. */
     void fill(ServiceAnswer answer, long random) {
-        if (cname) {
-            answer.setCname(data[memberAt(0, random)]);
+        if (isEmpty()) {
             return;
         }
-        for (int i = 0, size = answerSize(); i < size; i++) {
+        int first = memberAt(0, random);
+        answer.setAddressPool(members.get(first).pool().name());
+        if (cname) {
+            answer.setCname(data[first]);
+            return;
+        }
+        answer.addAddress(data[first]);
+        for (int i = 1, size = answerSize(); i < size; i++) {
             answer.addAddress(data[memberAt(i, random)]);
         }
     }

@@ -108,7 +108,8 @@ public final class TrafficManager implements AutoCloseable {
         resolvingProber = new ResolvingProber(loop, prober, names::known);
         checks = new AddressChecks(
                 loop, resolvingProber, nanoClock, seed, maxProbesInFlight, drill, this::onCheckResult);
-        Generation empty = new Generation(AnswerTable.of(new Catalog(EMPTY), GeoData.NONE, Conditions.NONE), List.of());
+        Generation empty =
+                new Generation(AnswerTable.of(new Catalog(EMPTY), GeoData.NONE, Conditions.NONE), List.of(), Map.of());
         decider = new Decider(
                 loop,
                 nanoClock,
@@ -154,7 +155,7 @@ public final class TrafficManager implements AutoCloseable {
         }
         AnswerTable table = AnswerTable.of(
                 new Catalog(config), GeoFile.merge(files), status().table().conditions());
-        return new Prepared(new Generation(table, List.copyOf(files)));
+        return new Prepared(new Generation(table, List.copyOf(files), decider.generation().answers));
     }
 
     private GeoFile load(Path path) throws IOException {
@@ -214,6 +215,13 @@ public final class TrafficManager implements AutoCloseable {
     /** The latest snapshot. It costs one volatile read. */
     public TrafficStatus status() {
         return decider.status();
+    }
+
+    /** For each address pool, how many answers have begun with one of its addresses. It takes no lock. */
+    public Map<String, Long> answersByPool() {
+        return decider.generation().answers.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().sum()));
     }
 
     /** What the probes have done so far. */

@@ -18,12 +18,14 @@ public final class ServiceAnswer {
     private byte @Nullable [] cname;
     private int ttlSeconds;
     private int scopeBits;
+    private @Nullable String addressPool;
 
     public void clear() {
         addressCount = 0;
         cname = null;
         ttlSeconds = 0;
         scopeBits = 0;
+        addressPool = null;
     }
 
     /** Appends 4 bytes for an A query or 16 for AAAA. Addresses beyond {@link #MAX_ADDRESSES} are ignored. */
@@ -45,6 +47,15 @@ public final class ServiceAnswer {
     /** Sets the length of the prefix around the source whose addresses all get the same policy: the ECS scope. */
     public void setScopeBits(int scopeBits) {
         this.scopeBits = scopeBits;
+    }
+
+    public void setAddressPool(String name) {
+        addressPool = name;
+    }
+
+    /** The address pool of the first address, which is the one that most clients use; null for an empty answer. */
+    public @Nullable String addressPool() {
+        return addressPool;
     }
 
     public int addressCount() {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.admin;
 
+import io.millrace.proxy.drill.report.ReportPage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,9 +18,9 @@ import java.util.regex.Pattern;
 final class Console {
 
     /** What a browser lets the page do: load these files, ask this node, and never take a text for markup or a script. */
-    static final String POLICY =
-            "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
-                    + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+    static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' " + ReportPage.STYLE_SOURCE
+            + "; font-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+            + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]+\\.([a-z0-9]+)");
 

@@ -8,14 +8,14 @@ import org.jspecify.annotations.NullMarked;
 
 /** Executors of one thread that starts with the first task and ends when idle. After shutdown they drop new tasks. */
 @NullMarked
-final class OnDemandThread {
+public final class OnDemandThread {
 
     private static final long IDLE_SECONDS = 60;
     private static final long FINISH_SECONDS = 3;
 
     private OnDemandThread() {}
 
-    static ScheduledExecutorService named(String name) {
+    public static ScheduledExecutorService named(String name) {
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
                 1,
                 task -> {
@@ -32,7 +32,7 @@ final class OnDemandThread {
     }
 
     /** Runs the tasks that are due, for a few seconds at most, and drops those that are not. */
-    static void finish(ScheduledExecutorService executor) {
+    public static void finish(ScheduledExecutorService executor) {
         executor.shutdown();
         try {
             executor.awaitTermination(FINISH_SECONDS, TimeUnit.SECONDS);

@@ -165,7 +165,7 @@ public final class StateDirectory {
         }
         try {
             acquire();
-            write(StateFile.encode(state));
+            writeAtomically(file, directory.resolve("state.json.tmp"), StateFile.encode(state));
             if (writeProblem != null) {
                 writeProblem = null;
                 LOG.info("state directory {} is writable again", directory);
@@ -178,9 +178,8 @@ public final class StateDirectory {
         }
     }
 
-    /* The rename is atomic, so a crash at any point leaves the old file or the new one. */
-    private void write(byte[] bytes) throws IOException {
-        Path temporary = directory.resolve("state.json.tmp");
+    /** Writes a temporary file and renames it, so a crash at any point leaves the old file or the new one. */
+    public static void writeAtomically(Path file, Path temporary, byte[] bytes) throws IOException {
         Files.deleteIfExists(temporary);
         try (FileChannel out = FileChannel.open(temporary, CREATE_NEW, WRITE)) {
             ByteBuffer content = ByteBuffer.wrap(bytes);
@@ -190,7 +189,7 @@ public final class StateDirectory {
             out.force(true);
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel entries = FileChannel.open(directory, READ)) {
+        try (FileChannel entries = FileChannel.open(file.getParent(), READ)) {
             entries.force(true);
         }
     }
@@ -217,8 +216,8 @@ public final class StateDirectory {
         }
     }
 
-    /* These exceptions carry only a path as their message. */
-    private static String describe(IOException failure) {
+    /** The reason for a failed file operation. Some exceptions carry only a path as their message. */
+    public static String describe(IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return "permission denied";
         }

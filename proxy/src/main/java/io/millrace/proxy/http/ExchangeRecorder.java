@@ -222,6 +222,9 @@ final class ExchangeRecorder {
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         counters.ended().increment();
+        if (course.status() >= 500 && failure == null && pool != null) {
+            pool.counters().failures().serverErrors().increment();
+        }
         if (TrafficDebug.isEnabled()) {
             TrafficDebug.ended("request", client, pool, endpoint, course, failure);
         }

@@ -1,0 +1,103 @@
+package io.millrace.proxy.drill.report;
+
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.proxy.accesslog.Ending.Side;
+import io.millrace.proxy.http.Failure;
+import io.millrace.proxy.l4.ConnectionFailure;
+import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.pool.FailureCounts;
+import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.pool.PoolCounters;
+import io.millrace.proxy.upstream.Endpoint;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The traffic counters of a node at one instant. Reading them takes no lock.
+ *
+ * @param dnsAnswers by address pool
+ */
+@NullMarked
+record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnswers) {
+    /** Failures that a client did not cause. Requests that found no endpoint have their own counter. */
+    private static final List<String> FAILURES = Stream.concat(
+                    Stream.of(Failure.values())
+                            .filter(failure -> failure.side() != Side.DOWNSTREAM && failure != Failure.UNAVAILABLE)
+                            .map(Failure::word),
+                    Stream.of(ConnectionFailure.ENDPOINT_GONE, ConnectionFailure.STALLED)
+                            .map(ConnectionFailure::word))
+            .distinct()
+            .toList();
+
+    static Counters read(TrafficSource source, Predicate<Pool> wanted) {
+        Map<String, OfPool> pools = new LinkedHashMap<>();
+        for (Pool pool : source.pools()) {
+            if (wanted.test(pool)) {
+                pools.put(pool.name(), new OfPool(pool));
+            }
+        }
+        TrafficManager dns = source.dns();
+        return new Counters(NanoClock.now(), pools, dns == null ? Map.of() : dns.answersByPool());
+    }
+
+    /** The counters of one pool. */
+    static final class OfPool {
+        final Pool pool;
+        /** The same object for as long as the routing does not change. */
+        final Object routing;
+
+        final long failed;
+        final long retried;
+        /** Requests that never got an endpoint, less the extra attempts of those that got several. */
+        final long unassigned;
+
+        private final long[] assigned;
+
+        OfPool(Pool pool) {
+            PoolCounters counters = pool.counters();
+            FailureCounts failures = counters.failures();
+            long unavailable = counters.unavailable().sum();
+            long replays = counters.replays().sum();
+            this.pool = pool;
+            routing = pool.routing();
+            failed = unavailable
+                    + failures.serverErrors().sum()
+                    + FAILURES.stream().mapToLong(failures::count).sum();
+            retried = replays + counters.connectFailovers().sum();
+            unassigned = unavailable
+                    + failures.count(Failure.QUEUE_FULL.word())
+                    + failures.count(Failure.QUEUE_TIMEOUT.word())
+                    - replays;
+            assigned = new long[pool.endpoints().size()];
+            // An endpoint that is listed twice counts at its first place.
+            pool.endpoints()
+                    .forEach(endpoint -> assigned[pool.placeOf(endpoint)] =
+                            endpoint.exchanges().sum());
+        }
+
+        /** For each endpoint, the requests that it got since an earlier reading, which may be of a replaced pool. */
+        long[] assignedSince(OfPool earlier) {
+            long[] since = new long[assigned.length];
+            if (earlier.pool.equals(pool)) {
+                Arrays.setAll(since, i -> assigned[i] - earlier.assigned[i]);
+                return since;
+            }
+            Map<Endpoint, Long> before = new HashMap<>();
+            for (int i = 0; i < earlier.assigned.length; i++) {
+                before.putIfAbsent(earlier.pool.endpoints().get(i), earlier.assigned[i]);
+            }
+            Arrays.setAll(
+                    since,
+                    i -> Math.max(
+                            0,
+                            assigned[i] - before.getOrDefault(pool.endpoints().get(i), 0L)));
+            return since;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.millrace.proxy.drill.report;
+
+import io.millrace.proxy.config.DrillPlan;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The error rate of one node over the window of a plan's abort rule. Not thread-safe. */
+@NullMarked
+final class ErrorWindow {
+    private static final int STEPS = 200;
+    /** Fewer requests count as this many, so that a limit of 10 % is not passed by the first request's failure. */
+    private static final long MIN_REQUESTS = 20;
+
+    private record Reading(long millis, long requests, long failed) {}
+
+    private final DrillPlan.Abort rule;
+    private final Deque<Reading> readings = new ArrayDeque<>();
+
+    ErrorWindow(DrillPlan.Abort rule) {
+        this.rule = rule;
+    }
+
+    /** Takes the cumulative counts. Returns why the drill must end, or null. */
+    @Nullable
+    String add(long millis, long requests, long failed) {
+        long windowMillis = rule.window().toMillis();
+        if (readings.isEmpty() || millis - readings.getLast().millis() >= windowMillis / STEPS) {
+            readings.addLast(new Reading(millis, requests, failed));
+        }
+        while (readings.size() > 1 && millis - readings.getFirst().millis() > windowMillis) {
+            readings.removeFirst();
+        }
+        Reading first = readings.getFirst();
+        long failures = failed - first.failed();
+        long total = Math.max(failures, requests - first.requests());
+        if ((double) failures <= rule.errorRate() * (double) Math.max(total, MIN_REQUESTS)) {
+            return null;
+        }
+        return "error rate %s (%d of %d requests within %s) passed the limit of %s"
+                .formatted(
+                        Units.percent((double) failures / (double) total),
+                        failures,
+                        total,
+                        Units.time(windowMillis),
+                        Units.percent(rule.errorRate()));
+    }
+}

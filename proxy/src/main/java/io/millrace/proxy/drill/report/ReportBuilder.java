@@ -1,0 +1,148 @@
+package io.millrace.proxy.drill.report;
+
+import io.millrace.proxy.capacity.Prediction;
+import io.millrace.proxy.drill.Drill;
+import io.millrace.proxy.drill.DrillEnd;
+import io.millrace.proxy.drill.report.DrillReport.NodeResult;
+import io.millrace.proxy.drill.report.DrillReport.RequestCounts;
+import io.millrace.proxy.drill.report.DrillReport.ShiftTimes;
+import io.millrace.proxy.drill.report.DrillReport.Verdict;
+import io.millrace.sessionsync.shared.SharedState.Confirmation;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Computes a {@link DrillReport} from the recordings of all nodes. Pure. */
+@NullMarked
+final class ReportBuilder {
+    private final Drill drill;
+    private final @Nullable DrillEnd end;
+    private final Totals totals;
+    /** The rollback, or the present while the drill runs. */
+    private final long endMillis;
+
+    /** {@code end} is null while the drill runs. */
+    ReportBuilder(Drill drill, @Nullable DrillEnd end, Totals totals) {
+        this.drill = drill;
+        this.end = end;
+        this.totals = totals;
+        Long rollback = totals.endMillis();
+        this.endMillis = rollback == null ? totals.commonMillis() : rollback;
+    }
+
+    /**
+     * Builds the report.
+     *
+     * @param peers the other nodes, as they stood at the start
+     * @param complete whether to give the verdict
+     * @param returning whether a node still watches the return of traffic
+     */
+    DrillReport build(
+            Map<String, Confirmation> peers, @Nullable Prediction prediction, boolean complete, boolean returning) {
+        List<DnsChange> dns = dnsChanges();
+        ShiftTimes times = times(dns, end != null && !returning);
+        RequestCounts counts = counts();
+        List<NodeResult> nodes = NodeCoverage.of(totals, peers, end != null);
+        Long restored = totals.rolledBack().latest(Recording::restoredMillis);
+        Judge judge = new Judge(
+                drill.plan(),
+                new Judge.Evidence(
+                        times,
+                        counts,
+                        dns,
+                        nodes,
+                        totals.recordings().anyMatch(Recording::hasEndpoints),
+                        totals.expected(0, endMillis),
+                        restored == null ? null : (Long) (restored - endMillis)));
+        Judge.Outcome outcome = complete && end != null ? judge.outcome(end, returning) : judge.pending(end);
+        Instant startedAt = startedAt();
+        long settledMillis = times.move90Millis() == null ? 0 : times.move90Millis();
+        return new DrillReport(
+                drill.id(),
+                drill.plan().name(),
+                drill.plan().fail().stream().map(Object::toString).toList(),
+                drill.plan().depth(),
+                drill.hold(),
+                drill.forced(),
+                drill.origin().by(),
+                drill.node(),
+                drill.origin().reason(),
+                startedAt,
+                end == null ? null : startedAt.plusMillis(endMillis),
+                endMillis,
+                end == null ? null : new DrillReport.EndCause(end.reason(), end.detail(), end.by(), end.node()),
+                outcome.verdict(),
+                outcome.verdict() == Verdict.PASSED,
+                complete,
+                returning,
+                outcome.summary(),
+                outcome.notes(),
+                times,
+                counts,
+                outcome.expectations(),
+                new ZoneLoads(totals, settledMillis, endMillis, prediction).all(),
+                dns,
+                nodes,
+                ChartData.of(totals, returning || end == null ? totals.commonMillis() : totals.lastMillis()));
+    }
+
+    /** By the clock of the node that started the drill, so that all nodes report the same instant. */
+    private Instant startedAt() {
+        return totals.witnesses().stream()
+                .filter(part -> part.recording().node().equals(drill.node()))
+                .findFirst()
+                .map(part -> Instant.ofEpochMilli(part.recording().startWallMillis() - part.offsetMillis()))
+                .orElse(drill.startedAt());
+    }
+
+    private ShiftTimes times(List<DnsChange> dns, boolean returnMeasured) {
+        DnsChange slowest = dns.stream().reduce(DnsChange::slowest).orElse(null);
+        Totals rolledBack = totals.rolledBack();
+        Long returned = returnMeasured
+                ? TrafficShift.returned(rolledBack, endMillis, rolledBack.latest(Recording::restoredMillis))
+                : null;
+        Long moved90 = TrafficShift.moved(totals, 0.9, endMillis);
+        return new ShiftTimes(
+                totals.latest(Recording::detectedMillis),
+                TrafficShift.moved(totals, 0.5, endMillis),
+                moved90,
+                slowest == null ? null : slowest.changeMillis(),
+                returned == null ? null : (Long) Math.max(0, returned - endMillis),
+                slowest == null ? null : slowest.returnMillis());
+    }
+
+    private RequestCounts counts() {
+        long total = Math.max(0, totals.duringFault(Timeline.REQUESTS));
+        long failed = totals.duringFault(Timeline.FAILED);
+        long last = totals.lastMillis();
+        double requests = totals.between(Timeline.REQUESTS, totals.firstMillis(), endMillis);
+        double share = requests < 1 ? 0 : totals.expected(totals.firstMillis(), endMillis) / requests;
+        return new RequestCounts(
+                total,
+                failed,
+                totals.duringFault(Timeline.RETRIED),
+                totals.duringFault(Timeline.AT_TARGETS),
+                Units.rounded(Math.min(1, share), 4),
+                Math.max(0, Math.round(totals.between(Timeline.FAILED, 0, last)) - failed),
+                totals.series(Series.Kind.ADDRESS_POOL).stream()
+                        .mapToLong(totals::duringFault)
+                        .sum());
+    }
+
+    private List<DnsChange> dnsChanges() {
+        Map<List<String>, DnsChange> byPolicy = new LinkedHashMap<>();
+        for (Totals.Part part : totals.witnesses()) {
+            boolean lost = end != null && part.recording().endMillis() == null;
+            for (DnsChange change : part.recording().dns()) {
+                DnsChange shifted = change.shifted(part.offsetMillis(), part.offsetMillis() - endMillis);
+                if (!lost) {
+                    byPolicy.merge(List.of(change.service(), change.policy()), shifted, DnsChange::slowest);
+                }
+            }
+        }
+        return List.copyOf(byPolicy.values());
+    }
+}

@@ -1,0 +1,183 @@
+package io.millrace.proxy.drill.report;
+
+import static io.millrace.proxy.drill.report.SimulatedNode.EXPIRED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.drill.Drill;
+import io.millrace.proxy.drill.DrillEnd;
+import io.millrace.proxy.drill.report.DrillReport.Expectation;
+import io.millrace.proxy.drill.report.DrillReport.NodeResult;
+import io.millrace.proxy.drill.report.DrillReport.ShiftTimes;
+import io.millrace.proxy.drill.report.DrillReport.Verdict;
+import io.millrace.sessionsync.shared.SharedState.Confirmation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class ReportBuilderTest {
+    private static final Drill DRILL =
+            SimulatedNode.drill("lose-a", new DrillPlan.Expect(null, Duration.ofSeconds(5), null, 0));
+
+    private final SimulatedNode node = new SimulatedNode();
+
+    private static DrillReport report(SimulatedNode... nodes) {
+        return SimulatedNode.report(DRILL, EXPIRED, Map.of(), nodes);
+    }
+
+    private static SimulatedNode named(String name) {
+        SimulatedNode other = new SimulatedNode();
+        other.name = name;
+        other.seed = name.hashCode();
+        return other;
+    }
+
+    @Test
+    void timesTheSwitchAndTheReturnWhateverTheShareAndTheRate() {
+        Random random = new Random(25);
+        for (int run = 0; run < 40; run++) {
+            node.seed = run;
+            node.ratePerSecond = 400 + random.nextInt(1_000);
+            node.share = run % 2 == 0 ? 1 : 0.3 + 0.7 * random.nextDouble();
+            node.leaveMillis = random.nextInt(4_000);
+            node.backMillis = node.endMillis + random.nextInt(2_000);
+            ShiftTimes times = report(node).times();
+            assertThat(times.move50Millis()).isCloseTo(node.leaveMillis, within(100L));
+            assertThat(times.move90Millis()).isCloseTo(node.leaveMillis, within(100L));
+            assertThat(times.returnMillis()).isCloseTo(node.backMillis - node.endMillis, within(100L));
+        }
+    }
+
+    @Test
+    void aLongDrillKeepsItsTimesAndCountsInALimitedNumberOfSamples() {
+        node.ratePerSecond = 100;
+        node.leaveMillis = 47_130;
+        node.endMillis = 400_000;
+        node.backMillis = 471_770;
+        node.lastMillis = 520_000;
+        DrillReport report = report(node);
+        assertThat(node.recording().timeline().samples()).hasSizeLessThanOrEqualTo(TimelineWriter.MAX_SAMPLES);
+        assertThat(report.times().move90Millis()).isCloseTo(47_130, within(60L));
+        assertThat(report.times().returnMillis()).isCloseTo(71_770, within(60L));
+        assertThat(report.requests().total()).isCloseTo(40_000, within(400L));
+        assertThat(report.chart().failed()).hasSizeLessThanOrEqualTo(300);
+    }
+
+    @Test
+    void theTimesOfAClusterAreThoseOfItsWholeTraffic() {
+        SimulatedNode second = named("n2");
+        SimulatedNode third = named("n3");
+        node.leaveMillis = 1_000;
+        second.leaveMillis = 2_000;
+        third.leaveMillis = 3_000;
+        DrillReport report = report(node, second, third);
+        assertThat(report.times().move50Millis()).isCloseTo(2_000, within(60L));
+        assertThat(report.times().move90Millis()).isCloseTo(3_000, within(60L));
+        assertThat(report.times().detectMillis()).isEqualTo(3_000);
+        assertThat(report.requests().total()).isCloseTo(12_000, within(300L));
+        assertThat(report.zones().get(1).peak().requests()).isCloseTo(1_230, within(70.0));
+        assertThat(report.verdict()).isEqualTo(Verdict.PASSED);
+    }
+
+    @Test
+    void eachExpectationGetsItsOwnVerdict() {
+        node.failures = 3;
+        DrillReport report = report(node);
+        assertThat(report.expectations())
+                .extracting(Expectation::verdict)
+                .containsExactly(Verdict.PASSED, Verdict.FAILED);
+        assertThat(report.summary()).isEqualTo("Expectations not met: failed-requests.");
+        assertThat(report.passed()).isFalse();
+    }
+
+    @Test
+    void trafficThatStaysHasNoTimeAndFails() {
+        node.leaveMillis = 11_000;
+        DrillReport report = report(node);
+        assertThat(report.times().move90Millis()).isNull();
+        assertThat(report.expectations().get(0).measured()).isEqualTo("not moved");
+        assertThat(report.verdict()).isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
+    void tooLittleTrafficDoesNotPassEvenWithoutExpectations() {
+        for (int rate = 0; rate <= 1; rate++) {
+            node.ratePerSecond = rate;
+            Drill bare = SimulatedNode.drill("bare", DrillPlan.Expect.NONE);
+            for (DrillReport report : List.of(report(node), SimulatedNode.report(bare, EXPIRED, Map.of(), node))) {
+                assertThat(report.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
+                assertThat(report.summary()).startsWith("Too little traffic to judge");
+                assertThat(report.expectations()).noneMatch(each -> each.verdict() == Verdict.PASSED);
+            }
+        }
+    }
+
+    @Test
+    void anAbortedDrillFailsThoughItsExpectationsHeld() {
+        DrillEnd abort =
+                new DrillEnd(DrillEnd.Reason.REAL_FAILURE, "zone b failed", "drill", "n1", SimulatedNode.START);
+        DrillReport report = SimulatedNode.report(DRILL, abort, Map.of(), node);
+        assertThat(report.verdict()).isEqualTo(Verdict.FAILED);
+        assertThat(report.summary()).isEqualTo("The drill was aborted: zone b failed.");
+    }
+
+    @Test
+    void nodesWithoutFullMeasurementsAreNamed() {
+        SimulatedNode cutOff = named("cut");
+        cutOff.lastMillis = 4_000;
+        SimulatedNode restarted = named("restarted");
+        restarted.resumed = true;
+        restarted.startWallMillis += 6_000;
+        restarted.share = 0;
+        restarted.endMillis = 4_000;
+        Map<String, Confirmation> peers = Map.of(
+                "cut", Confirmation.CONFIRMED, "old", Confirmation.UNSUPPORTED, "silent", Confirmation.CONFIRMED);
+        DrillReport report = SimulatedNode.report(DRILL, EXPIRED, peers, node, cutOff, restarted);
+        assertThat(report.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
+        assertThat(report.summary()).isEqualTo("Measurements are missing from cut, old, restarted, silent.");
+        assertThat(ReportText.of(report)).containsPattern("old +unknown +unknown +missing: it runs an older release");
+    }
+
+    @Test
+    void aNodeThatLeftBeforeTheDrillIsNamedButDoesNotBlockIt() {
+        DrillReport report = SimulatedNode.report(DRILL, EXPIRED, Map.of("gone", Confirmation.UNREACHABLE), node);
+        assertThat(report.passed()).isTrue();
+        assertThat(report.nodes()).extracting(NodeResult::name).containsExactly("gone", "n1");
+    }
+
+    @Test
+    void dnsIsAsSlowAsItsSlowestNodeAndStatesTheTtl() {
+        SimulatedNode second = named("n2");
+        node.dns = List.of(new DnsChange("www.test", "all", 30, 40L, 11_000L, List.of("a"), List.of("b")));
+        second.dns = List.of(new DnsChange("www.test", "all", 30, 6_000L, 10_500L, List.of("a"), List.of("b")));
+        DrillReport report = report(node, second);
+        assertThat(report.times().dnsChangeMillis()).isEqualTo(6_000);
+        assertThat(report.times().dnsReturnMillis()).isEqualTo(1_000);
+        assertThat(report.expectations().get(0).measured()).endsWith("DNS answers 6 s (TTL 30 s)");
+        assertThat(report.verdict()).isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
+    void usersTextStaysText() {
+        Drill drill = SimulatedNode.drill("<script>\"%s\u001b[2J", DrillPlan.Expect.NONE);
+        DrillReport report = SimulatedNode.report(drill, EXPIRED, Map.of(), node);
+        assertThat(ReportText.of(report)).doesNotContain("\u001b").contains("<script>\"%s?[2J");
+        assertThat(ReportPage.of(report))
+                .contains("&lt;script&gt;&quot;%s", "<svg class=\"chart\"", ">rollback</text>")
+                .doesNotContain("<script", "\u001b", " style=", "http:", "https:", "url(", "NaN");
+    }
+
+    @Test
+    void theErrorRateIsThatOfTheWindow() {
+        ErrorWindow window = new ErrorWindow(new DrillPlan.Abort(0.1, Duration.ofSeconds(2)));
+        for (int millis = 0; millis <= 60_000; millis += 50) {
+            assertThat(window.add(millis, millis, millis / 20)).isNull();
+        }
+        assertThat(window.add(60_050, 60_050, 3_050)).isNull();
+        assertThat(window.add(60_200, 60_200, 3_200))
+                .isEqualTo("error rate 14.5 % (290 of 2000 requests within 2 s) passed the limit of 10 %");
+    }
+}
