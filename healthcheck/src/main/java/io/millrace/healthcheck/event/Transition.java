@@ -79,7 +79,11 @@ public record Transition(
         LINK_CAPACITY_OK(false),
         /** Most source ports of a link are in use. */
         PORTS_LOW(true),
-        PORTS_OK(false);
+        PORTS_OK(false),
+        DRILL_STARTED(false),
+        DRILL_ENDED(false),
+        /** A hold has begun, or continues although a timed drill would have been aborted. */
+        DRILL_ALARM(true);
 
         private final boolean trouble;
 
@@ -121,7 +125,10 @@ public record Transition(
                         LINK_CAPACITY_LOW,
                         LINK_CAPACITY_OK,
                         PORTS_LOW,
-                        PORTS_OK -> true;
+                        PORTS_OK,
+                        DRILL_STARTED,
+                        DRILL_ENDED,
+                        DRILL_ALARM -> true;
             };
         }
     }

@@ -32,27 +32,38 @@ final class Json {
     private static final int MAX_DEPTH = 8;
     private static final int MAX_TEXT = 1024;
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .maxStringLength(MAX_TEXT)
-                            .maxNameLength(MAX_TEXT)
-                            .build())
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-            .addModule(new SimpleModule()
-                    .addSerializer(Instant.class, ToStringSerializer.instance)
-                    .addSerializer(new Words()))
-            .build();
+    private static final ObjectMapper MAPPER = mapper(MAX_TEXT);
+
+    /** Made when the first body with a document arrives. */
+    private static final class Documents {
+        static final ObjectMapper MAPPER = mapper(AdminServer.MOST_BODY);
+    }
 
     private Json() {}
+
+    private static ObjectMapper mapper(int maxText) {
+        return JsonMapper.builder(JsonFactory.builder()
+                        .streamReadConstraints(StreamReadConstraints.builder()
+                                .maxNestingDepth(MAX_DEPTH)
+                                .maxStringLength(maxText)
+                                .maxNameLength(MAX_TEXT)
+                                .build())
+                        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                        .build())
+                .enable(
+                        DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+                .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+                .defaultPropertyInclusion(
+                        JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+                .addModule(new SimpleModule()
+                        .addSerializer(Instant.class, ToStringSerializer.instance)
+                        .addSerializer(new Words()))
+                .build();
+    }
 
     /** A constant as the configuration writes it. */
     static String word(Enum<?> constant) {
@@ -86,11 +97,20 @@ final class Json {
 
     /** What a client sent, as a {@code type}. Errors: a problem with the place and what was expected. */
     static <T> T read(byte[] body, Class<T> type) throws Problem {
+        return read(MAPPER, body, type);
+    }
+
+    /** The same for a body with a whole file in one of its texts. */
+    static <T> T readDocument(byte[] body, Class<T> type) throws Problem {
+        return read(Documents.MAPPER, body, type);
+    }
+
+    private static <T> T read(ObjectMapper mapper, byte[] body, Class<T> type) throws Problem {
         if (body.length == 0) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "missing request body (expected: JSON, at least {})");
         }
         try {
-            return MAPPER.readValue(body, type);
+            return mapper.readValue(body, type);
         } catch (JsonMappingException wrong) {
             String path = wrong.getPath().stream()
                     .map(step -> String.valueOf(step.getFieldName()))

@@ -100,7 +100,11 @@ final class Service {
             List<HoldReport> holds) {}
 
     List<Route> routes() {
-        return Stream.of(nodeRoutes(), new GtmRoutes(node).routes(), new GtmOverrideRoutes(node).routes())
+        return Stream.of(
+                        nodeRoutes(),
+                        new GtmRoutes(node).routes(),
+                        new GtmOverrideRoutes(node).routes(),
+                        new DrillRoutes(node).routes())
                 .flatMap(List::stream)
                 .toList();
     }

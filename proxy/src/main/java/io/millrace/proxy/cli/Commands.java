@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             CheckCommand.class,
             CtlCommand.class,
             TopCommand.class,
+            DrillCommand.class,
             HaCommand.class,
             SchemaCommand.class,
             ArchiveCommand.class,

@@ -18,6 +18,9 @@ record Condition(Tone tone, String words) {
             return new Condition(
                     Tone.BAD, "ejected: " + endpoint.path("ejectedBecause").asText("it fails its clients"));
         }
+        if (endpoint.path("drilled").asBoolean() && !health.equals("down")) {
+            return new Condition(Tone.HAND, "down by a drill");
+        }
         String since = " for " + Words.lasting(endpoint.path("healthForMillis").asLong());
         return switch (health) {
             case "up" -> new Condition(Tone.PLAIN, "up");

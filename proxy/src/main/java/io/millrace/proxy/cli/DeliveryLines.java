@@ -13,6 +13,11 @@ final class DeliveryLines {
 
     /** The lines for a response; none if it has no {@code delivery}, or if the change was for one node and went well. */
     static List<Line> of(JsonNode response) {
+        return of(response, "it runs an older version; repeat the command there");
+    }
+
+    /** The same, with what an older version means for this change. */
+    static List<Line> of(JsonNode response, String olderVersion) {
         JsonNode delivery = response.path("delivery");
         List<Line> lines = new ArrayList<>();
         if (delivery.path("scope").asText().equals("cluster")) {
@@ -23,7 +28,7 @@ final class DeliveryLines {
         for (JsonNode node : delivery.path("unconfirmed")) {
             String why = switch (node.path("reason").asText()) {
                 case "unreachable" -> "unreachable; it gets the change when it returns";
-                case "older-version" -> "it runs an older version; repeat the command there";
+                case "older-version" -> olderVersion;
                 default -> "no reply in time; it gets the change when it catches up";
             };
             lines.add(

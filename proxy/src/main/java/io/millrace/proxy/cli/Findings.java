@@ -18,6 +18,7 @@ final class Findings {
         findings.ofCluster(status.path("cluster"));
         status.path("pools").forEach(findings::ofPool);
         status.path("overrides").forEach(findings::ofOverride);
+        findings.found.addAll(DrillLines.findings(status.path("drill")));
         status.path("holds").forEach(findings::ofHold);
         findings.found.addAll(GtmTables.findings(status.path("gtm")));
         findings.found.sort(Comparator.comparing(Line::tone));

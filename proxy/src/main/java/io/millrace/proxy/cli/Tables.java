@@ -116,7 +116,8 @@ final class Tables {
         String text = Words.instant(event.path("at")) + "  "
                 + event.path("pool").asText() + "  "
                 + event.path("event").asText() + "  " + event.path("subject").asText() + "  "
-                + event.path("before").asText() + " -> " + event.path("after").asText();
+                + event.path("before").asText() + " -> " + event.path("after").asText()
+                + (event.has("drill") ? "  [drill]" : "");
         return new Line(
                 event.path("trouble").asBoolean() ? Tone.BAD : Tone.PLAIN,
                 causes.isEmpty() ? text : text + "  (" + String.join("; ", causes) + ")");

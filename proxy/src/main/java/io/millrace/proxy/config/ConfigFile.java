@@ -18,14 +18,19 @@ final class ConfigFile {
      * <p>Limits: one byte more than {@link FileLimits#bytes}, so that the caller sees that there is more.
      */
     static byte[] bytesOrNull(Path file, Reading reading) {
+        return bytesOrNull(file, "a configuration file", reading);
+    }
+
+    /** The same for a file of another kind. */
+    static byte[] bytesOrNull(Path file, String expected, Reading reading) {
         if (Files.isDirectory(file)) {
-            reading.refuseFile("is a directory (expected: a configuration file)");
+            reading.refuseFile("is a directory (expected: " + expected + ")");
             return null;
         }
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(FileLimits.bytes() + 1);
         } catch (NoSuchFileException missing) {
-            reading.refuseFile("no such file (expected: a configuration file)");
+            reading.refuseFile("no such file (expected: " + expected + ")");
         } catch (AccessDeniedException denied) {
             reading.refuseFile("may not be read by this user (expected: read permission)");
         } catch (FileSystemException failed) {

@@ -76,12 +76,17 @@ final class DecisionView {
                 .toList();
     }
 
+    /** The latest record of a key, which may be a tombstone or expired. */
+    @Nullable
+    Decision lastChange(RecordKey key) {
+        SharedRecord own = ofNode.get(key);
+        return own != null && version(key) < own.version() ? new Decision(own, OverrideScope.NODE) : latest.get(key);
+    }
+
     /** Who made the latest change to a key; null if that change has expired since. */
     @Nullable
     Origin changedBy(RecordKey key) {
-        SharedRecord own = ofNode.get(key);
-        Decision last =
-                own != null && version(key) < own.version() ? new Decision(own, OverrideScope.NODE) : latest.get(key);
+        Decision last = lastChange(key);
         if (last == null) {
             return new Origin("cluster", "a peer", "it no longer has this record", Instant.ofEpochMilli(wallMillis));
         }

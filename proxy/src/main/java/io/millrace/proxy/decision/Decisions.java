@@ -166,6 +166,11 @@ public final class Decisions {
         thread.execute(() -> guarded(task));
     }
 
+    /** The same after a delay on the monotonic clock. */
+    Future<?> schedule(Runnable task, long delayNanos) {
+        return thread.schedule(() -> guarded(task), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
     /** The same, unless {@code queued} shows that the task is waiting already. */
     void executeOnce(AtomicBoolean queued, Runnable task) {
         if (queued.compareAndSet(false, true)) {

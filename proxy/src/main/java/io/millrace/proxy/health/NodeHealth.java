@@ -9,6 +9,7 @@ import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.pool.FailbackHold;
+import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.Monitor;
 import io.millrace.healthcheck.pool.PoolStatus;
@@ -18,6 +19,7 @@ import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.loop.SideLoop;
@@ -61,6 +63,7 @@ public final class NodeHealth implements AutoCloseable {
     private final LinkHealth links;
     private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
     private final Consumer<Path> forgetting = this::forgetTrust;
+    private final DrilledMembers drilled = new DrilledMembers();
     private volatile Standing shown;
     private boolean closed;
 
@@ -93,6 +96,7 @@ public final class NodeHealth implements AutoCloseable {
      */
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         alarms.apply(called);
+        drilled.follow(pools);
         loop.loop().execute(prober::forgetTrust);
         links.apply(
                 pools,
@@ -217,6 +221,21 @@ public final class NodeHealth implements AutoCloseable {
     /** As {@link Monitor#setOverrides}; what is shown from here on knows of it. */
     public synchronized void setOverrides(List<AdminOverride> all, String why) {
         monitor.setOverrides(all, why);
+        shown = read();
+    }
+
+    /** Fails the endpoints of a plan. The other arguments are those of {@link InjectedFailure}. */
+    public synchronized void setDrill(DrillPlan plan, boolean standBy, Consumer<String> onRealFailure) {
+        drilled.follow(plan);
+        boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
+        monitor.setDrill(new InjectedFailure(plan.name(), byProbes, standBy, drilled::contains, onRealFailure));
+        shown = read();
+    }
+
+    /** Returns the endpoints of the drill. */
+    public synchronized void endDrill() {
+        monitor.setDrill(null);
+        drilled.follow((DrillPlan) null);
         shown = read();
     }
 

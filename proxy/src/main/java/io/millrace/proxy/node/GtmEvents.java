@@ -78,7 +78,9 @@ final class GtmEvents {
                 subject,
                 event.before(),
                 event.after(),
-                causes.stream().map(Cause::seen).toList(),
+                causes.stream()
+                        .map(words -> new Cause(Cause.NO_TRANSITION, words, event.drill()))
+                        .toList(),
                 Times.UNKNOWN);
     }
 

@@ -4,6 +4,7 @@ import io.millrace.proxy.accesslog.AccessLog;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.drill.Drills;
 import io.millrace.proxy.egress.Links;
 import io.millrace.proxy.health.NodeHealth;
 import io.millrace.proxy.listener.Admission;
@@ -357,6 +358,11 @@ public final class Node {
     /** Overrides and failback holds. Threading: any thread but a worker. */
     public NodeDecisions decisions() {
         return decisions;
+    }
+
+    /** The running drill. Threading: any thread but a worker. */
+    public Drills drills() {
+        return decisions.drills();
     }
 
     /** The event loops, for tests that wait until each has looked at its sockets. */

@@ -8,11 +8,13 @@ import io.millrace.proxy.config.DownQuorum;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.decision.AddressVotes;
 import io.millrace.proxy.decision.Decisions;
+import io.millrace.proxy.decision.DrillRecords;
 import io.millrace.proxy.decision.PoolHolds;
 import io.millrace.proxy.decision.PoolOverrides;
 import io.millrace.proxy.decision.StateDirectory;
 import io.millrace.proxy.decision.TrafficHolds;
 import io.millrace.proxy.decision.TrafficOverrides;
+import io.millrace.proxy.drill.Drills;
 import io.millrace.proxy.health.NodeHealth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
     private final TrafficOverrides trafficOverrides;
     private final TrafficHolds trafficHolds;
     private final AddressVotes votes;
+    private final Drills drills;
     private boolean opened;
 
     NodeDecisions(Config config, NodeHealth health) {
@@ -47,6 +50,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
         trafficOverrides = new TrafficOverrides(decisions);
         trafficHolds = new TrafficHolds(decisions);
         votes = new AddressVotes(decisions);
+        drills = new Drills(new DrillRecords(decisions), health);
     }
 
     private static OverrideScope defaultScope(Config config) {
@@ -67,6 +71,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
     }
 
     private void commit(Config next) {
+        drills.onConfig(next);
         if (next.cluster() != null) {
             decisions.defaultScope(defaultScope(next));
         }
@@ -91,6 +96,10 @@ public final class NodeDecisions implements NodePart<Decisions> {
         return trafficHolds;
     }
 
+    public Drills drills() {
+        return drills;
+    }
+
     public AddressVotes votes() {
         return votes;
     }
@@ -99,6 +108,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
     void commitTraffic(TrafficManager manager, TrafficManager.Prepared traffic, DownQuorum quorum) {
         votes.attach(manager, quorum);
         trafficOverrides.attach(manager);
+        drills.attach(manager);
         traffic.commit();
         trafficHolds.attach(manager);
     }
@@ -108,6 +118,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
         votes.attach(null, DownQuorum.MAJORITY);
         trafficOverrides.attach(null);
         trafficHolds.attach(null);
+        drills.attach(null);
     }
 
     /** Null without {@code node.state-dir}. */

@@ -38,6 +38,9 @@ public record AddressPoolReport(
             @JsonPropertyDescription("The cause of its health")
             String cause,
 
+            @JsonPropertyDescription("True if only a drill makes its health down, else missing") @Nullable
+            Boolean drilled,
+
             @JsonPropertyDescription("Missing if none applies") @Nullable
             GtmOverrideReport override) {
 
@@ -48,6 +51,7 @@ public record AddressPoolReport(
                     status.state(),
                     status.verdict().health(),
                     status.verdict().cause(),
+                    status.drilled() ? Boolean.TRUE : null,
                     GtmOverrideReport.ofNullable(status.override()));
         }
     }

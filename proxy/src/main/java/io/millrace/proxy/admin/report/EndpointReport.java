@@ -33,6 +33,9 @@ public record EndpointReport(
         @JsonPropertyDescription("Missing unless the endpoint is ejected")
         String ejectedBecause,
 
+        @JsonPropertyDescription("True if a drill has taken it out, else missing; health stays its real health")
+        Boolean drilled,
+
         @JsonPropertyDescription("Availability, derived from state, health and ejection")
         Availability availability,
 

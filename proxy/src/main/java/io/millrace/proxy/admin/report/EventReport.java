@@ -31,6 +31,9 @@ public record EventReport(
                 "False while the traffic shift is being measured; the event then repeats with the same sequence")
         boolean measured,
 
+        @JsonPropertyDescription("The name of the drill that caused it; missing for a real event")
+        String drill,
+
         TimesReport times,
         List<CauseReport> causes) {
 
@@ -88,6 +91,7 @@ public record EventReport(
                 transition.before(),
                 transition.after(),
                 transition.measured(),
+                transition.drill(),
                 TimesReport.of(transition.times()),
                 transition.causes().stream().map(CauseReport::of).toList());
     }

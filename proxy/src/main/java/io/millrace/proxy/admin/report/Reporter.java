@@ -74,6 +74,7 @@ public final class Reporter {
                 sessions(),
                 clusterOrNull(),
                 gtm == null ? null : new GtmReporter(gtm).summary(),
+                DrillStatus.running(node),
                 ReloadReport.ofOrNull(reloads.lastOrNull()));
     }
 
@@ -220,6 +221,7 @@ public final class Reporter {
                 TimeUnit.NANOSECONDS.toMillis(member.healthForNanos()),
                 member.ejection(),
                 member.ejectedBecause().isEmpty() ? null : member.ejectedBecause(),
+                member.drilled() ? Boolean.TRUE : null,
                 member.availability(),
                 100 * member.share(),
                 member.warmPercent(),

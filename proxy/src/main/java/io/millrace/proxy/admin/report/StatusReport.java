@@ -36,5 +36,8 @@ public record StatusReport(
         @JsonPropertyDescription("Missing for a node without a traffic manager")
         GtmReport gtm,
 
+        @JsonPropertyDescription("Missing unless a drill runs")
+        DrillStatus drill,
+
         @JsonPropertyDescription("Missing before the first reload")
         ReloadReport lastReload) {}
