@@ -77,7 +77,8 @@ public final class RoutingForecast {
         for (int index = 0; index < status.members().size(); index++) {
             MemberStatus known = status.members().get(index);
             MemberPlan plan = known.plan();
-            Member member = new Member(plan, index, lost.test(plan) ? Health.DOWN : known.health(), false, 0);
+            Health health = lost.test(plan) || known.drilled() ? Health.DOWN : known.health();
+            Member member = new Member(plan, index, health, false, 0);
             if (known.ejection() != Ejection.NONE) {
                 member.judge(known.ejection(), known.ejectedBecause());
             }

@@ -46,7 +46,7 @@ final class DnsForecast {
     private record Move(String from, String to, Workload load) {}
 
     private final CapacityConfig capacity;
-    private final List<Policy> policies = new ArrayList<>();
+    private final List<Policy> policies;
     private final Map<String, List<Policy>> policiesByPool = new LinkedHashMap<>();
     private final Map<String, Double> sharesNow;
     private final Map<String, Workload> loadsNow;
@@ -56,18 +56,10 @@ final class DnsForecast {
 
     DnsForecast(AnswerTable table, CapacityConfig capacity, Demand demand) {
         this.capacity = capacity;
-        for (GtmService service : table.catalog().config().services()) {
-            for (PolicyStatus status : table.policies(service.name())) {
-                Policy policy = new Policy(
-                        status,
-                        service.ttlSeconds(),
-                        AnswerForecast.shares(AnswerForecast.normal(status)),
-                        AnswerForecast.shares(status));
-                policies.add(policy);
-                policy.pools()
-                        .forEach(pool -> policiesByPool
-                                .computeIfAbsent(pool, none -> new ArrayList<>())
-                                .add(policy));
+        policies = policies(table);
+        for (Policy policy : policies) {
+            for (String pool : policy.pools()) {
+                policiesByPool.computeIfAbsent(pool, none -> new ArrayList<>()).add(policy);
             }
         }
         Map<String, Double> sharesNormal = totals(Policy::normal);
@@ -95,10 +87,9 @@ final class DnsForecast {
         return policiesByPool.keySet();
     }
 
-    /** For each pool that gets more answers than in normal operation, the longest TTL among them, in seconds. */
-    Map<String, Integer> receivingFailover() {
+    static Map<String, Integer> receivingFailover(AnswerTable table) {
         Map<String, Integer> ttls = new HashMap<>();
-        for (Policy policy : policies) {
+        for (Policy policy : policies(table)) {
             policy.now().forEach((pool, share) -> {
                 if (share > policy.normal().getOrDefault(pool, 0.0) + EPSILON) {
                     ttls.merge(pool, policy.ttlSeconds(), Math::max);
@@ -106,6 +97,21 @@ final class DnsForecast {
             });
         }
         return ttls;
+    }
+
+    private static List<Policy> policies(AnswerTable table) {
+        List<Policy> policies = new ArrayList<>();
+        // Policies with the same pools answer alike in normal operation.
+        Map<List<List<String>>, Map<String, Double>> normalByPools = new HashMap<>();
+        for (GtmService service : table.catalog().config().services()) {
+            for (PolicyStatus status : table.policies(service.name())) {
+                Map<String, Double> normal = normalByPools.computeIfAbsent(
+                        List.of(status.policy().defaultPools(), status.policy().backupPools()),
+                        pools -> AnswerForecast.shares(AnswerForecast.normal(status)));
+                policies.add(new Policy(status, service.ttlSeconds(), normal, AnswerForecast.shares(status)));
+            }
+        }
+        return policies;
     }
 
     private static void addMoves(

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PoolForecast {
     private static final double EPSILON = 1e-6;
+    private static final String IMPLICIT_ZONE = "default";
 
     private final PoolState pool;
     private final String name;
@@ -52,6 +53,13 @@ final class PoolForecast {
         this.demand = demand.pools().getOrDefault(name, Workload.UNKNOWN);
         this.nodeZones = pool.plan().tiers().preferLocal() ? demand.nodeZones().getOrDefault(name, Map.of()) : Map.of();
         this.now = shares(Set.of());
+    }
+
+    /** The zones that are failure domains: none in a pool that lists only endpoints. */
+    List<String> zones() {
+        List<String> zones =
+                pool.config().zones().stream().map(ZoneConfig::name).toList();
+        return zones.equals(List.of(IMPLICIT_ZONE)) ? List.of() : zones;
     }
 
     /** The names of the members that these losses take away. */
@@ -108,6 +116,7 @@ final class PoolForecast {
         MemberStatus status = members.get(member);
         return !lost.contains(status.plan().name())
                 && status.health() != Health.DOWN
+                && !status.drilled()
                 && status.availability() != Availability.CLOSED;
     }
 

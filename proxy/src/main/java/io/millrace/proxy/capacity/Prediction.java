@@ -101,7 +101,8 @@ public record Prediction(
             @JsonPropertyDescription("At peak demand; missing without demand") @Nullable
             Workload loadNow,
 
-            @Nullable Workload loadAfter,
+            @JsonPropertyDescription("The same after the loss; missing without demand") @Nullable
+            Workload loadAfter,
 
             @JsonPropertyDescription("What remains of its capacity; missing if none is declared") @Nullable
             Workload capacity,
@@ -109,6 +110,6 @@ public record Prediction(
             @JsonPropertyDescription("loadAfter divided by capacity, in the tightest measure") @Nullable
             Double utilization,
 
-            @JsonPropertyDescription("For a zone only") @Nullable
+            @JsonPropertyDescription("Of a zone in a full prediction; missing otherwise") @Nullable
             List<Destination> endpoints) {}
 }

@@ -86,19 +86,27 @@ public final class PredictionText {
     }
 
     private static List<String> row(String indent, Destination destination) {
-        Utilization used = Utilization.of(destination.loadAfter(), destination.capacity());
-        return List.of(
+        List<String> cells = new ArrayList<>(List.of(
                 indent + destination.name() + (destination.lost() ? " (lost)" : ""),
                 percent(destination.shareNow()),
                 percent(destination.shareAfter()),
-                growth(destination),
+                growth(destination)));
+        cells.addAll(loadCells(destination));
+        return cells;
+    }
+
+    /** The load after the loss, the capacity and their ratio, in the tightest measure. */
+    static List<String> loadCells(Destination destination) {
+        Utilization used = Utilization.of(destination.loadAfter(), destination.capacity());
+        Double ratio = destination.utilization();
+        return List.of(
                 used == null
                         ? firstMeasure(destination.loadAfter())
                         : used.measure().format(used.load()),
                 used == null
                         ? firstMeasure(destination.capacity())
                         : used.measure().format(used.capacity()),
-                used == null ? "-" : percent(used.ratio()));
+                ratio == null ? "-" : percent(ratio));
     }
 
     private static String firstMeasure(@Nullable Workload workload) {

@@ -2,9 +2,12 @@ package io.millrace.proxy.capacity;
 
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.proxy.config.DrillTarget;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,19 +19,26 @@ public final class WhatIf {
     enum Scope {
         /** Lists all, and judges those that lose something. */
         ALL,
-        /** Lists and judges those that lose something. */
+        /** Lists and judges those that a single loss affects. */
         AFFECTED,
         /** Lists and judges all. */
         PRESENT
     }
 
     private final List<PoolForecast> pools;
+    private final Map<String, List<PoolForecast>> poolsByZone = new LinkedHashMap<>();
     private final @Nullable DnsForecast dns;
 
     public WhatIf(Situation situation) {
         pools = situation.pools().stream()
                 .map(pool -> new PoolForecast(pool, situation.capacity(), situation.demand()))
                 .toList();
+        for (PoolForecast pool : pools) {
+            pool.zones()
+                    .forEach(zone -> poolsByZone
+                            .computeIfAbsent(zone, none -> new ArrayList<>())
+                            .add(pool));
+        }
         AnswerTable table = situation.dns();
         dns = table == null ? null : new DnsForecast(table, situation.capacity(), situation.demand());
     }
@@ -43,7 +53,36 @@ public final class WhatIf {
         return predict(List.of(), Scope.PRESENT);
     }
 
-    Prediction predict(Collection<? extends DrillTarget> losses, Scope scope) {
+    /** For each address pool that gets more answers than in normal operation, the longest TTL among them in seconds. */
+    public static Map<String, Integer> receivingFailover(AnswerTable table) {
+        return DnsForecast.receivingFailover(table);
+    }
+
+    /** What the N-1 check takes away, one at a time: each zone in all its pools, and each address pool in use. */
+    List<DrillTarget> singleLosses() {
+        List<DrillTarget> losses = new ArrayList<>();
+        poolsByZone.keySet().forEach(zone -> losses.add(new DrillTarget.Zone(null, zone)));
+        if (dns != null) {
+            dns.addressPools().forEach(pool -> losses.add(new DrillTarget.AddressPool(pool)));
+        }
+        return losses;
+    }
+
+    /** Lists only what the loss affects. */
+    Prediction withoutOne(DrillTarget loss) {
+        return predict(List.of(loss), Scope.AFFECTED);
+    }
+
+    /** Spares the N-1 check a search of all endpoints for each loss. */
+    private List<PoolForecast> candidates(Collection<? extends DrillTarget> losses, Scope scope) {
+        DrillTarget loss = scope == Scope.AFFECTED ? losses.iterator().next() : null;
+        if (loss instanceof DrillTarget.Zone zone) {
+            return poolsByZone.getOrDefault(zone.zone(), List.of());
+        }
+        return loss instanceof DrillTarget.AddressPool ? List.of() : pools;
+    }
+
+    private Prediction predict(Collection<? extends DrillTarget> losses, Scope scope) {
         Outcome outcome = new Outcome();
         Set<String> addressPools = new LinkedHashSet<>();
         for (DrillTarget loss : losses) {
@@ -51,7 +90,7 @@ public final class WhatIf {
                 addressPools.add(pool.name());
             }
         }
-        for (PoolForecast pool : pools) {
+        for (PoolForecast pool : candidates(losses, scope)) {
             Set<String> lost = pool.lostMembers(losses);
             if (scope != Scope.AFFECTED || !lost.isEmpty()) {
                 pool.predict(lost, scope == Scope.PRESENT || !lost.isEmpty(), outcome);

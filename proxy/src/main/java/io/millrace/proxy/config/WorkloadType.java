@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
@@ -114,7 +115,7 @@ final class WorkloadType implements ValueType<Workload> {
             return null;
         }
         Values values = section.read(node, path, reading);
-        if (section.keys().stream().noneMatch(values::says)) {
+        if (((MappingNode) node).getValue().isEmpty()) {
             reading.refuse(
                     Spot.of(node, path), "no measure (expected: at least one of the " + section.expected() + ")");
             return null;
