@@ -68,6 +68,7 @@ class ArchitectureTest {
             "egress",
             "proxyprotocol",
             "tls",
+            "bandwidth",
             "socket",
             "loop",
             "tally",

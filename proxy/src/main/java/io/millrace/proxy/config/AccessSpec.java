@@ -10,12 +10,12 @@ final class AccessSpec {
 
     private static final Key<List<Located<Cidr>>> ALLOW = Key.optional(
             "allow",
-            ListType.of("addresses or blocks", Addresses.block(), 1, MAX_BLOCKS),
+            NetworkList.ofBlocks(1, MAX_BLOCKS),
             "all clients",
             "Client addresses or CIDR blocks that may connect. If set, all others are denied");
     private static final Key<List<Located<Cidr>>> DENY = Key.optional(
             "deny",
-            ListType.of("addresses or blocks", Addresses.block(), 0, MAX_BLOCKS),
+            NetworkList.ofBlocks(0, MAX_BLOCKS),
             "none",
             "Client addresses or CIDR blocks that may not connect. The longest matching prefix of allow and deny"
                     + " wins");

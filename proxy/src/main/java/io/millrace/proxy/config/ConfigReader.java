@@ -79,7 +79,7 @@ public final class ConfigReader {
 
     private static Result read(Reading reading, String text, ConfigText kept) {
         Node root = YamlTree.parseOrNull(text, reading);
-        Values values = root == null ? null : ConfigSpec.ROOT.read(root, "", reading);
+        Values values = root == null ? null : ConfigSpec.read(root, reading);
         if (values != null) {
             ConfigSpec.checkRequired(values, Spot.of(root, ""), reading);
             CrossChecks.check(values, reading);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.Node;
 
 /**
  * The specification of a configuration file: every key with its type, range, default and one line of explanation.
@@ -78,7 +79,9 @@ final class ConfigSpec {
                     CLUSTER,
                     HA,
                     METRICS,
-                    TRACING),
+                    TRACING,
+                    NamedNetworks.KEY,
+                    BandwidthGroupSpec.GROUPS),
             Map.of(
                     "$schema",
                     "https://json-schema.org/draft/2020-12/schema",
@@ -91,6 +94,12 @@ final class ConfigSpec {
 
     private static Map<String, Object> required(Key<?> key) {
         return Map.of("required", List.of(key.name()));
+    }
+
+    /** Reads a document; null if it is not a mapping. */
+    static Values read(Node root, Reading reading) {
+        reading.networks().declare(root, reading);
+        return ROOT.read(root, "", reading);
     }
 
     /** A node that only runs the traffic manager needs neither listeners nor pools. */
@@ -117,7 +126,7 @@ final class ConfigSpec {
     /** The configuration of values without a problem. */
     static Config build(Values root, Reading reading) {
         List<ListenerConfig> listeners = root.items(LISTENERS).stream()
-                .map(l -> ListenerSpec.build(l.value()))
+                .map(l -> ListenerSpec.build(root, l.value()))
                 .toList();
         Set<String> forRequests = listeners.stream()
                 .filter(listener -> listener.protocol().speaksHttp())

@@ -58,7 +58,7 @@ public final class ConfigText {
     public Map<String, Object> withoutSecrets() {
         Reading reading = new Reading(file, environment);
         Node root = YamlTree.parseOrNull(ConfigReader.textOrNull(bytes, reading), reading);
-        ConfigSpec.ROOT.read(root, "", reading);
+        ConfigSpec.read(root, reading);
         List<NodeTuple> entries = ((MappingNode) root).getValue();
         return shown(
                 entries.stream().filter(entry -> !Section.isExtension(entry)).toList(), reading);

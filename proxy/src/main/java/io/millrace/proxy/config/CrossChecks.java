@@ -48,6 +48,8 @@ final class CrossChecks {
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
         HaSpec.check(root, reading);
         ClusterSpec.check(root.of(ConfigSpec.CLUSTER), reading);
+        BandwidthGroupSpec.check(root, listeners, reading);
+        ZoneNetworks.check(pools, reading);
     }
 
     private static Set<String> tlsPools(List<Located<Values>> pools) {

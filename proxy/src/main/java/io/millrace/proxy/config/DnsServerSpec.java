@@ -31,7 +31,7 @@ final class DnsServerSpec {
             "One in this many limited responses is sent truncated, so that real resolvers retry over TCP. 0 drops all");
     private static final Key<List<Located<Cidr>>> EXEMPT = Key.optional(
             "exempt",
-            ListType.of("addresses or blocks", Addresses.block(), 0, 1000),
+            NetworkList.ofBlocks(0, 1000),
             "loopback",
             "Resolver addresses or CIDR blocks that are never limited");
 

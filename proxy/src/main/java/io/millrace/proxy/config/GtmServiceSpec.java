@@ -35,9 +35,10 @@ final class GtmServiceSpec {
             "Policy name for commands and events, unique in its service");
     private static final Key<List<Located<Optional<QuerySource>>>> FROM = Key.optional(
             "from",
-            ListType.of("sources", QuerySources.TYPE, 1, MAX_SOURCES),
+            new NetworkList<>(
+                    "sources", QuerySources.TYPE, block -> Optional.of(QuerySources.of(block)), 1, MAX_SOURCES),
             "anyone",
-            "CIDR blocks, asn:N, country:XX or continent:XX. The longest prefix wins, then AS number, country and"
+            "CIDR blocks, network names, asn:N, country:XX or continent:XX. The longest prefix wins, then AS number, country and"
                     + " continent");
     private static final Key<List<Located<String>>> DEFAULT =
             Key.required("default", POOL_NAMES, "Pools to answer with; those that are available are used together");
@@ -149,7 +150,7 @@ final class GtmServiceSpec {
             if (!reading.clean()) {
                 return;
             }
-            String name = policy.says(POLICY_NAME) ? policy.of(POLICY_NAME) : AccessPolicy.defaultName(sources);
+            String name = policy.says(POLICY_NAME) ? policy.of(POLICY_NAME) : defaultName(policy, sources);
             Integer first = nameLines.putIfAbsent(name, item.spot().line());
             if (first != null) {
                 reading.refuse(item.spot(), new Refused("duplicate policy name", "once; first on line " + first), name);
@@ -161,6 +162,14 @@ final class GtmServiceSpec {
                     backups,
                     GtmDefaults.HOLD_DOWN.in(policy, service, gtm),
                     GtmDefaults.FAILBACK.in(policy, service, gtm) == GtmDefaults.FailbackMode.MANUAL));
+        }
+
+        /** The first source as it is written, so that the name stays when a network's blocks change. */
+        private String defaultName(Values policy, List<QuerySource> sources) {
+            String network = sources.isEmpty()
+                    ? null
+                    : reading.networks().nameAt(policy.items(FROM).get(0).spot());
+            return network == null ? AccessPolicy.defaultName(sources) : network;
         }
 
         private List<QuerySource> sources(Located<Values> policy) {

@@ -65,7 +65,7 @@ final class HttpSpec {
 
     private static final Key<List<Located<Cidr>>> TRUSTED_PROXIES = Key.optional(
             "trusted-proxies",
-            ListType.of("addresses or blocks", Addresses.block(), 0, MAX_TRUSTED_PROXIES),
+            NetworkList.ofBlocks(0, MAX_TRUSTED_PROXIES),
             "none",
             "Clients whose X-Forwarded headers are kept and appended to. For other clients they are replaced");
     private static final Key<Boolean> FOR =

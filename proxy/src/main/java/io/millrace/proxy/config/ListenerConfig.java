@@ -22,6 +22,7 @@ import java.util.List;
  * @param accessLog null for none
  * @param keepalive of client connections; unused for udp
  * @param policies for all of its requests; http and https only
+ * @param bandwidthGroup null for none
  */
 public record ListenerConfig(
         String name,
@@ -41,13 +42,14 @@ public record ListenerConfig(
         UdpConfig udp,
         AccessLogConfig accessLog,
         TcpKeepalive keepalive,
-        Policies policies) {
+        Policies policies,
+        BandwidthGroupConfig bandwidthGroup) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
     }
 
-    /** A listener without policies. */
+    /** A listener without policies or a bandwidth group. */
     public ListenerConfig(
             String name,
             List<InetSocketAddress> binds,
@@ -84,6 +86,7 @@ public record ListenerConfig(
                 udp,
                 accessLog,
                 keepalive,
-                Policies.NONE);
+                Policies.NONE,
+                null);
     }
 }

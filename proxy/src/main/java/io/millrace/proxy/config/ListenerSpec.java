@@ -96,7 +96,8 @@ final class ListenerSpec {
                     PROXY_PROTOCOL,
                     TcpKeepaliveSpec.OF_LISTENER,
                     UDP,
-                    ACCESS_LOG),
+                    ACCESS_LOG,
+                    BandwidthGroupSpec.OF_LISTENER),
             Map.of("allOf", rules()));
 
     private ListenerSpec() {}
@@ -135,7 +136,7 @@ final class ListenerSpec {
         return Map.of("if", when, "then", then);
     }
 
-    static ListenerConfig build(Values listener) {
+    static ListenerConfig build(Values root, Values listener) {
         Protocol protocol = listener.of(PROTOCOL);
         boolean onePool = protocol.hasOnePool();
         String pool = listener.of(POOL);
@@ -164,6 +165,7 @@ final class ListenerSpec {
                 UdpSpec.build(listener.of(UDP)),
                 AccessLogSpec.buildOrNull(listener.of(ACCESS_LOG), protocol),
                 TcpKeepaliveSpec.build(listener.of(TcpKeepaliveSpec.OF_LISTENER)),
-                PolicySpec.listenerPolicies(listener));
+                PolicySpec.listenerPolicies(listener),
+                BandwidthGroupSpec.build(root, listener));
     }
 }

@@ -87,8 +87,15 @@ final class PoolSpec {
             "endpoints",
             ListType.of("endpoints", ENDPOINT, 1, ConfigSpec.MAX_ENDPOINTS),
             "Backend servers, each an address or a mapping of these keys");
-    private static final Section ZONE = new Section(
-                    List.of(ZONE_NAME, ROLE, TIER, STATE, CapacitySpec.OF_ZONE, ViaSpec.OF_ZONE, ENDPOINTS))
+    private static final Section ZONE = new Section(List.of(
+                    ZONE_NAME,
+                    ROLE,
+                    TIER,
+                    STATE,
+                    CapacitySpec.OF_ZONE,
+                    ViaSpec.OF_ZONE,
+                    ZoneNetworks.NETWORK,
+                    ENDPOINTS))
             .withDefaults(DependentDefault.when(zone -> zone.of(TIER) != null && zone.of(TIER) > 0, ROLE, Role.BACKUP));
 
     static final Key<String> NAME =

@@ -9,7 +9,7 @@ final class ProxyProtocolSpec {
 
     private static final Key<List<Located<Cidr>>> FROM = Key.required(
             "from",
-            ListType.of("addresses or blocks", Addresses.block(), 1, MAX_NETWORKS),
+            NetworkList.ofBlocks(1, MAX_NETWORKS),
             "Proxies trusted to report the client's address. Connections from other addresses are closed");
     private static final Key<Duration> TIMEOUT = Key.withDefault(
             "timeout", Scalars.duration("100ms", "1m"), "5s", "Timeout from accept to the end of the PROXY header");

@@ -66,10 +66,13 @@ final class QuerySources {
         return new Geo(GeoField.CONTINENT, Geo.code(code));
     }
 
+    static QuerySource of(Cidr block) {
+        return Block.of(block.network(), block.prefixBits());
+    }
+
     private static QuerySource block(String text) throws Refused {
         try {
-            Cidr block = Cidr.parse(text);
-            return Block.of(block.network(), block.prefixBits());
+            return of(Cidr.parse(text));
         } catch (IllegalArgumentException refused) {
             boolean numeric = text.matches("[0-9A-Fa-f]*[.:][0-9A-Fa-f.:/]*");
             throw numeric

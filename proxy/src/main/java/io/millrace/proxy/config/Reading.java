@@ -34,6 +34,7 @@ final class Reading {
     private final List<ConfigProblem> warnings = new ArrayList<>();
     private final Map<Spot, String> schemes = new HashMap<>();
     private final Map<Path, byte[]> pages = new HashMap<>();
+    private final NamedNetworks networks = new NamedNetworks();
     private final Variables variables;
     private int leftOut;
     private int values;
@@ -74,6 +75,10 @@ final class Reading {
     Path beside(String name) {
         Path folder = Path.of(file).getParent();
         return folder == null ? Path.of(name) : folder.resolve(name);
+    }
+
+    NamedNetworks networks() {
+        return networks;
     }
 
     /** The error pages read so far. Thousands of routes may name the same file. */

@@ -53,6 +53,11 @@ interface DownstreamStream {
     /** Whether more of the answer may be written; if not, {@link Exchange#onDownstreamWritable} follows. */
     boolean writable();
 
+    /** Whether the request or its response waits for the listener's bandwidth group now. */
+    default boolean throttled() {
+        return false;
+    }
+
     /** Whether the client is one of gRPC, which needs errors in its own form. */
     boolean speaksGrpc();
 

@@ -323,6 +323,9 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     private void checkIdle() {
+        if (downstream.throttled() && !backend.awaitsHead()) {
+            moved();
+        }
         long leftNanos = idleNanos() - quietNanos();
         if (leftNanos > 0) {
             arm(leftNanos);

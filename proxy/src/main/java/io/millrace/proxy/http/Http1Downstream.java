@@ -172,7 +172,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     public void onTurnEnd() {
         call.flushRequest();
         if (socket.splicing() && call.requestBlocked()) {
-            bodyClock.block(worker.coarseNanos());
+            bodyClock.block(clientNanos());
         }
     }
 
@@ -188,7 +188,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     private void pauseWhenBlocked() {
         boolean inBody = state == State.IN_EXCHANGE && !body.complete() && !socket.splicing();
         if (inBody && call.requestBlocked() && !call.wantsRequestData()) {
-            bodyClock.block(worker.coarseNanos());
+            bodyClock.block(clientNanos());
             paused = true;
             socket.reading(false);
         }
@@ -196,7 +196,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
 
     @Override
     public void onSpliced(long bytes) {
-        bodyClock.unblock(worker.coarseNanos());
+        bodyClock.unblock(clientNanos());
         bodyClock.received(bytes);
         body.passed(bytes);
         call.requestSpliced(bytes);
@@ -263,7 +263,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             consumePending();
             call.flushRequest();
         } else {
-            bodyClock.unblock(worker.coarseNanos());
+            bodyClock.unblock(clientNanos());
             resumeReading();
         }
         closeIfNothingCanFollow();
@@ -398,10 +398,10 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             return false;
         }
         if (!call.wantsRequestData()) {
-            bodyClock.block(worker.coarseNanos());
+            bodyClock.block(clientNanos());
             return false;
         }
-        bodyClock.unblock(worker.coarseNanos());
+        bodyClock.unblock(clientNanos());
         int bytes = body.nextBytes(in);
         if (bytes > 0) {
             startBodyClock();
@@ -537,6 +537,11 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     @Override
     public boolean writable() {
         return socket.writable();
+    }
+
+    @Override
+    public boolean throttled() {
+        return socket.throttled();
     }
 
     @Override
@@ -816,8 +821,13 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
 
     // ---- time -----------------------------------------------------------------------------------------------------
 
+    /** A clock that stands while the connection waits for its bandwidth group. */
+    private long clientNanos() {
+        return worker.coarseNanos() - socket.throttledNanos();
+    }
+
     private void startBodyClock() {
-        if (settings.minBodyRate() > 0 && bodyClock.start(worker.coarseNanos())) {
+        if (settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
             worker.setDeadline(deadline, settings.requestBodyNanos());
         }
     }
@@ -825,7 +835,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     private void checkBodyClock() {
         long leftNanos = call.exemptFromBodyRate()
                 ? settings.requestBodyNanos()
-                : bodyClock.leftNanos(worker.coarseNanos(), settings.requestBodyNanos(), settings.minBodyRate());
+                : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
         if (leftNanos > 0) {
             worker.setDeadline(deadline, leftNanos);
         } else {
@@ -837,6 +847,12 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     private final class ClientDeadline extends Deadline {
         @Override
         protected void onDeadline() {
+            boolean resting = state == State.RESTING;
+            long timeoutNanos = resting && served ? settings.clientIdleNanos() : settings.requestHeadNanos();
+            if ((resting || state == State.READING_HEAD)
+                    && socket.extendIfThrottled(this, resting && draining ? LAST_REQUEST_NANOS : timeoutNanos)) {
+                return;
+            }
             switch (state) {
                 case RESTING -> {
                     if (draining && pending == null) {

@@ -385,7 +385,11 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
     private final class ClientDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            if (!begun || headSinceNanos != 0) {
+            boolean awaitsHead = !begun || headSinceNanos != 0;
+            if (socket.extendIfThrottled(this, awaitsHead ? settings.requestHeadNanos() : settings.clientIdleNanos())) {
+                return;
+            }
+            if (awaitsHead) {
                 counters.failures().get(Failure.HEAD_TIMEOUT).increment();
                 recordRefused(0, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
                 finishStreams();

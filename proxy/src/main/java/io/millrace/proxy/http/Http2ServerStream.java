@@ -294,7 +294,7 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
     }
 
     private void hold(ByteBuf in, int bytes) {
-        bodyClock.block(worker.coarseNanos());
+        bodyClock.block(clientNanos());
         if (held == null) {
             held = worker.allocator().directBuffer(bytes);
         }
@@ -337,7 +337,7 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
             return;
         }
         while (held != null && call.wantsRequestData()) {
-            bodyClock.unblock(worker.coarseNanos());
+            bodyClock.unblock(clientNanos());
             ByteBuf all = held;
             held = null;
             int bytes = all.readableBytes();
@@ -616,8 +616,19 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
 
     // ---- time -----------------------------------------------------------------------------------------------------
 
+    /** A clock that stands while the connection waits for its bandwidth group. */
+    private long clientNanos() {
+        return worker.coarseNanos() - connection.socket.throttledNanos();
+    }
+
+    /** A stream that only waits for its backend is not delayed by the other streams of its connection. */
+    @Override
+    public boolean throttled() {
+        return connection.socket.throttled() && (!ended || waitsToSend());
+    }
+
     private void startBodyClock() {
-        if (settings.minBodyRate() > 0 && bodyClock.start(worker.coarseNanos())) {
+        if (settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
             worker.setDeadline(deadline, settings.requestBodyNanos());
         }
     }
@@ -641,7 +652,7 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
 
     private void checkTaking() {
         int unsent = unsentBytes();
-        if (unsent < unsentBefore) {
+        if (unsent < unsentBefore || throttled()) {
             unsentBefore = unsent;
             worker.setDeadline(deadline, settings.clientIdleNanos());
         } else {
@@ -653,7 +664,7 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
     private void checkBodyClock() {
         long leftNanos = call.exemptFromBodyRate()
                 ? settings.requestBodyNanos()
-                : bodyClock.leftNanos(worker.coarseNanos(), settings.requestBodyNanos(), settings.minBodyRate());
+                : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
         if (leftNanos > 0) {
             worker.setDeadline(deadline, leftNanos);
         } else {

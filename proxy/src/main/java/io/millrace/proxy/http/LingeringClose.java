@@ -66,7 +66,7 @@ public final class LingeringClose extends Deadline implements SocketHandler {
     /** Waits on while the client still takes what was written before. */
     @Override
     protected void onDeadline() {
-        if (sent || socket.unsentBytes() >= unsentBytes) {
+        if (sent || socket.unsentBytes() >= unsentBytes && !socket.throttled()) {
             socket.reset();
         } else {
             unsentBytes = socket.unsentBytes();

@@ -185,6 +185,9 @@ public final class Relay extends Deadline {
             up.keepAlive(keepalive);
             keepalive = null;
         }
+        if (down.throttled()) {
+            moved();
+        }
         boolean idle = worker.coarseNanos() - lastMoveNanos >= idleNanos;
         if (idle || (limited && worker.nowNanos() - endNanos >= 0)) {
             boolean downstreamWaits = down.unsentBytes() > 0;

@@ -352,7 +352,11 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     private final class StepDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            fail(draining ? EntranceFailure.STOPPED : EntranceFailure.TIMEOUT);
+            if (draining) {
+                fail(EntranceFailure.STOPPED);
+            } else if (!bottom.extendIfThrottled(this, step.limitNanos())) {
+                fail(EntranceFailure.TIMEOUT);
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.listener;
 
+import io.millrace.proxy.bandwidth.BandwidthGroup;
+import io.millrace.proxy.bandwidth.ThrottledSocket;
 import io.millrace.proxy.client.Client;
 import io.millrace.proxy.client.ProtocolConnection;
 import io.millrace.proxy.config.Protocol;
@@ -62,6 +64,7 @@ public final class Listener implements ConnectionOwner {
     private final LogBudget faultLog = new LogBudget();
     private final Supplier<HttpSettings> httpSettings = () -> http(settings());
     private volatile Latest latest = new Latest(null, null);
+    private volatile BandwidthGroup bandwidthGroup;
 
     /** What was found last, and where. */
     private record Latest(Map<String, ListenerSettings> running, ListenerSettings settings) {}
@@ -78,7 +81,8 @@ public final class Listener implements ConnectionOwner {
         this.running = running;
         this.process = process;
         this.httpWorkers = httpWorkers;
-        this.udp = new UdpSide(name, () -> ((ListenerSettings.Udp) settings()).udp(), process);
+        this.udp =
+                new UdpSide(name, () -> ((ListenerSettings.Udp) settings()).udp(), this::bandwidthGroupOrNull, process);
     }
 
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
@@ -100,6 +104,15 @@ public final class Listener implements ConnectionOwner {
 
     public int open() {
         return open.get();
+    }
+
+    public BandwidthGroup bandwidthGroupOrNull() {
+        return bandwidthGroup;
+    }
+
+    /** Open connections follow the change, except those that were accepted without a group. */
+    public void bandwidthGroup(BandwidthGroup groupOrNull) {
+        bandwidthGroup = groupOrNull;
     }
 
     UdpSide udp() {
@@ -175,12 +188,14 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Admits a connection, or turns it away. Ownership: takes the socket, which has not begun. */
-    void accept(Worker worker, TcpSocket socket) {
+    void accept(Worker worker, TcpSocket client) {
         ListenerSettings settings = settings();
         if (!tryEnter(settings)) {
-            turnAway(worker, socket, settings);
+            turnAway(worker, client, settings);
             return;
         }
+        TcpSocket socket =
+                bandwidthGroup == null ? client : new ThrottledSocket(worker, client, this::bandwidthGroupOrNull);
         accepted.increment();
         worker.memory().noteGrowth(Sockets.CONNECTION_BYTES);
         DownstreamConnection connection;

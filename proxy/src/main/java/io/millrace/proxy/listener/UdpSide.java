@@ -1,5 +1,6 @@
 package io.millrace.proxy.listener;
 
+import io.millrace.proxy.bandwidth.BandwidthGroup;
 import io.millrace.proxy.l4.udp.FlowCounts;
 import io.millrace.proxy.l4.udp.FlowSeats;
 import io.millrace.proxy.l4.udp.UdpCounters;
@@ -15,14 +16,16 @@ final class UdpSide implements FlowSeats {
 
     private final String name;
     private final Supplier<UdpSettings> settings;
+    private final Supplier<BandwidthGroup> bandwidthGroup;
     private final Admission process;
     private final FlowCounts counts = new FlowCounts();
     private final UdpCounters counters = new UdpCounters();
     private final ConcurrentMap<Integer, UdpRelay> relays = new ConcurrentHashMap<>();
 
-    UdpSide(String name, Supplier<UdpSettings> settings, Admission process) {
+    UdpSide(String name, Supplier<UdpSettings> settings, Supplier<BandwidthGroup> bandwidthGroup, Admission process) {
         this.name = name;
         this.settings = settings;
+        this.bandwidthGroup = bandwidthGroup;
         this.process = process;
     }
 
@@ -39,7 +42,7 @@ final class UdpSide implements FlowSeats {
     UdpRelay relay(Worker worker) {
         UdpRelay known = relays.get(worker.index());
         if (known == null) {
-            known = new UdpRelay(name, worker, settings, counts, this, counters);
+            known = new UdpRelay(name, worker, settings, bandwidthGroup, counts, this, counters);
             relays.put(worker.index(), known);
         }
         return known;

@@ -30,6 +30,7 @@ public final class Footprint {
     private long nowNanos;
     private long partBytes;
     private boolean blocked;
+    private boolean throttled;
     private long sinceProgressNanos;
 
     /** Starts over for the next holder. */
@@ -43,6 +44,7 @@ public final class Footprint {
     private void beginPart() {
         partBytes = 0;
         blocked = false;
+        throttled = false;
         sinceProgressNanos = Long.MAX_VALUE;
     }
 
@@ -70,6 +72,12 @@ public final class Footprint {
     /** Notes that the part cannot be freed until a peer reads or sends more. */
     public void markBlocked() {
         blocked = true;
+    }
+
+    /** Notes that the part waits for a bandwidth limit, and so is not stalled however long it pauses. */
+    public void markThrottled() {
+        throttled = true;
+        progressAt(nowNanos);
     }
 
     public boolean blocked() {
@@ -102,7 +110,8 @@ public final class Footprint {
     /** Ends a part that waits for the rest of a head, PROXY header or ClientHello. Bytes that trickle in are not progress. */
     public HolderState endUnfinished(long begunNanos) {
         long ageNanos = nowNanos - begunNanos;
-        return ageNanos < NEW_NANOS ? endByAge(HolderState.NEW, ageNanos) : end(HolderState.STALLED);
+        HolderState later = throttled ? HolderState.WAITING : HolderState.STALLED;
+        return ageNanos < NEW_NANOS ? endByAge(HolderState.NEW, ageNanos) : end(later);
     }
 
     /** Ends a part that is a TLS handshake with a client. */

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.config.BitRate;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
@@ -59,6 +60,12 @@ final class Changes {
         }
         if (listener.proxyProtocol() != null) {
             extras.append(", behind PROXY headers");
+        }
+        if (listener.bandwidthGroup() != null) {
+            extras.append(", bandwidth group ")
+                    .append(listener.bandwidthGroup().name())
+                    .append(" at ")
+                    .append(BitRate.format(listener.bandwidthGroup().bitsPerSecond()));
         }
         return extras.toString();
     }

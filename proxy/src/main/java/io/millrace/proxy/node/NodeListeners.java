@@ -1,5 +1,7 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.bandwidth.BandwidthGroup;
+import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.HaConfig;
 import io.millrace.proxy.config.ListenerConfig;
@@ -15,6 +17,7 @@ import io.millrace.proxy.loop.Workers;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +54,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     private final Supplier<Map<String, ListenerSettings>> settings;
     private Map<String, Listener> listeners = Map.of();
     private Map<BindKey, Binding> bindings = Map.of();
+    private Map<String, BandwidthGroup> bandwidthGroups = Map.of();
 
     NodeListeners(Workers workers, Admission admission, Supplier<Map<String, ListenerSettings>> settings) {
         this.workers = workers;
@@ -108,6 +112,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         removed.removeAll(nextListeners.values());
         listeners = nextListeners;
         refreshSettings();
+        joinBandwidthGroups(nextBindings.values());
         for (Binding binding : nextBindings.values()) {
             binding.socket().handTo(binding.owner());
             binding.socket().keepAlive(binding.config().keepalive());
@@ -120,6 +125,23 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         });
         bindings = nextBindings;
         drain(connection -> removed.contains(connection.owner()));
+    }
+
+    /** A group that keeps its name keeps its queues and counters. */
+    private void joinBandwidthGroups(Collection<Binding> next) {
+        Map<String, BandwidthGroup> groups = new HashMap<>();
+        for (Binding binding : next) {
+            BandwidthGroupConfig config = binding.config().bandwidthGroup();
+            BandwidthGroup group = null;
+            if (config != null) {
+                group = groups.computeIfAbsent(
+                        config.name(),
+                        name -> bandwidthGroups.getOrDefault(name, new BandwidthGroup(name, config.bitsPerSecond())));
+                group.bitsPerSecond(config.bitsPerSecond());
+            }
+            binding.owner().bandwidthGroup(group);
+        }
+        bandwidthGroups = groups;
     }
 
     /** Makes the listeners use the current snapshot. */

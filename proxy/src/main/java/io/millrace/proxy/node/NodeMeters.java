@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -71,6 +72,10 @@ final class NodeMeters {
         snapshot.tls().fromFiles().forEach(files -> wanted.put(files, meters -> addLifetimes(meters, files)));
         logs.forEach(log -> want(wanted, log, meters -> addLog(meters, log)));
         listeners.values().forEach(listener -> want(wanted, listener, meters -> ListenerMeters.add(meters, listener)));
+        listeners.values().stream()
+                .map(Listener::bandwidthGroupOrNull)
+                .filter(Objects::nonNull)
+                .forEach(group -> want(wanted, group, meters -> BandwidthMetrics.add(meters, group)));
         snapshot.told().tallies().byName().forEach((name, tally) -> {
             boolean http = listeners.get(name.listener()).protocol().speaksHttp();
             wanted.put(

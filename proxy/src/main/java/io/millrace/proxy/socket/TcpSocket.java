@@ -1,6 +1,7 @@
 package io.millrace.proxy.socket;
 
 import io.millrace.proxy.config.TcpKeepalive;
+import io.millrace.proxy.loop.Deadline;
 import io.millrace.proxy.loop.Footprint;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
@@ -77,6 +78,9 @@ public abstract class TcpSocket {
 
     /** Marks the current part of {@code footprint} as blocked if bytes wait here, and notes when the peer last took some. */
     public final void measureBacklog(Footprint footprint) {
+        if (throttled()) {
+            footprint.markThrottled();
+        }
         if (unsentBytes() == 0) {
             sendProgress = null;
             return;
@@ -144,6 +148,26 @@ public abstract class TcpSocket {
 
     /** Whether FIN was sent, or writing has failed. */
     public abstract boolean outputEnded();
+
+    // ---- bandwidth limits -----------------------------------------------------------------------------------------
+
+    /** Whether bytes wait for a bandwidth limit now, in either direction. Neither peer is to blame for that. */
+    public boolean throttled() {
+        return false;
+    }
+
+    /** How long it has been {@link #throttled} in all, by the worker's coarse clock. */
+    public long throttledNanos() {
+        return 0;
+    }
+
+    /**
+     * Sets a deadline again if some of its timeout was spent {@link #throttled}, and returns whether it did. For one deadline of the
+     * connection at a time.
+     */
+    public boolean extendIfThrottled(Deadline expired, long timeoutNanos) {
+        return false;
+    }
 
     // ---- splice ---------------------------------------------------------------------------------------------------
 

@@ -352,6 +352,21 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     }
 
     @Override
+    public boolean throttled() {
+        return lower.throttled();
+    }
+
+    @Override
+    public long throttledNanos() {
+        return lower.throttledNanos();
+    }
+
+    @Override
+    public boolean extendIfThrottled(Deadline expired, long timeoutNanos) {
+        return lower.extendIfThrottled(expired, timeoutNanos);
+    }
+
+    @Override
     public TcpCounts counts() {
         return lower.counts();
     }
@@ -458,7 +473,9 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
         closing = new Deadline() {
             @Override
             protected void onDeadline() {
-                lower.close();
+                if (!lower.extendIfThrottled(this, TimeUnit.MILLISECONDS.toNanos(LAST_WORDS_MILLIS))) {
+                    lower.close();
+                }
             }
         };
         share.worker.setDeadline(closing, TimeUnit.MILLISECONDS.toNanos(LAST_WORDS_MILLIS));

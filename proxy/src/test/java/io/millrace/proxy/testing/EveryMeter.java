@@ -44,7 +44,8 @@ public final class EveryMeter implements AutoCloseable {
                       certificates: [ { certificate: %1$s/a.pem, key: %1$s/a.key } ]
                       client-auth: { mode: optional, ca: %1$s/a.pem, crl: %1$s/a.crl }
                   - { name: db, bind: "127.0.0.1:0", protocol: tcp, pool: app }
-                  - { name: dns, bind: "127.0.0.1:0", protocol: udp, pool: app }
+                  - { name: dns, bind: "127.0.0.1:0", protocol: udp, pool: app, bandwidth-group: public }
+                bandwidth-groups: [ { name: public, rate: 1Gbit } ]
                 pools:
                   - name: app
                     affinity: { table: { on: source } }

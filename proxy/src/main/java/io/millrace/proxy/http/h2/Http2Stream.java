@@ -99,6 +99,11 @@ public abstract class Http2Stream {
         return unsent != null || endQueued;
     }
 
+    /** Whether data waits for a window or the socket, here or at its source. */
+    public final boolean waitsToSend() {
+        return hasUnsent() || awaitsRoom;
+    }
+
     /** Bytes that wait for room. */
     public final int unsentBytes() {
         return unsent == null ? 0 : unsent.readableBytes();

@@ -168,6 +168,11 @@ public final class TunnelSocket extends TcpSocket {
     }
 
     @Override
+    public boolean throttled() {
+        return carrier.throttled();
+    }
+
+    @Override
     public InetSocketAddress remoteAddress() {
         return carrier.remoteAddress();
     }

@@ -19,5 +19,7 @@ public enum Drop {
     /** The kernel has no room for more to clients. */
     CLIENT_SEND,
     /** The kernel refused what it was given for a client. */
-    CLIENT_REFUSED
+    CLIENT_REFUSED,
+    /** It exceeds the rate of the listener's bandwidth group. */
+    BANDWIDTH
 }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.l4.udp;
 
+import io.millrace.proxy.bandwidth.BandwidthGroup;
+import io.millrace.proxy.bandwidth.BandwidthGroup.Direction;
 import io.millrace.proxy.loop.Deadline;
 import io.millrace.proxy.loop.Footprint;
 import io.millrace.proxy.loop.HolderState;
@@ -52,6 +54,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     private final String name;
     private final Worker worker;
     private final Supplier<UdpSettings> settings;
+    private final Supplier<BandwidthGroup> bandwidthGroup;
     private final FlowSeats seats;
     private final UdpCounters counters;
     private final FlowTable<UdpFlow> table;
@@ -74,17 +77,20 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
      *
      * @param name of the listener
      * @param settings to be used now
+     * @param bandwidthGroup the listener's group as of now; null for none
      */
     public UdpRelay(
             String name,
             Worker worker,
             Supplier<UdpSettings> settings,
+            Supplier<BandwidthGroup> bandwidthGroup,
             FlowCounts counts,
             FlowSeats seats,
             UdpCounters counters) {
         this.name = name;
         this.worker = worker;
         this.settings = settings;
+        this.bandwidthGroup = bandwidthGroup;
         this.seats = seats;
         this.counters = counters;
         this.seed = worker.random().nextLong();
@@ -103,6 +109,12 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         counters.clientBytes().add(payload.readableBytes());
         UdpSettings current = settings.get();
         held.releaseIfRouted(current.pool());
+        BandwidthGroup group = bandwidthGroup.get();
+        // Clients that the access list denies must not use up the rate.
+        if (group != null && current.admits(from) && !group.admitDatagram(Direction.IN, payload.readableBytes())) {
+            counters.drop(Drop.BANDWIDTH);
+            return;
+        }
         forward(port, from, to, payload, current);
     }
 
@@ -303,7 +315,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         counters.endpointBytes().add(payload.readableBytes());
         flow.noteAnswer(worker.coarseNanos());
         table.endpointSpoke(flow, worker.coarseNanos());
-        if (!flow.sendToClient(payload)) {
+        BandwidthGroup group = bandwidthGroup.get();
+        if (group != null && !group.admitDatagram(Direction.OUT, payload.readableBytes())) {
+            counters.drop(Drop.BANDWIDTH);
+        } else if (!flow.sendToClient(payload)) {
             counters.drop(Drop.CLIENT_SEND);
         }
         if (flow.answeredInFull(settings.get().responses())) {

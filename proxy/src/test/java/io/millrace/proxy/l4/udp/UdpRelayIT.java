@@ -96,7 +96,8 @@ class UdpRelayIT {
                 Pools.none(1, 3).next(valid.config().pools(), null, Map.of()).named("app");
         UdpSettings settings = new UdpSettings(pool, null, idleNanos, 0, 0, new FlowLimits(10_000, 10_000), null);
         return worker.loop()
-                .submit(() -> new UdpRelay("dns", worker, () -> settings, new FlowCounts(), seats, counters))
+                .submit(() ->
+                        new UdpRelay("dns", worker, () -> settings, () -> null, new FlowCounts(), seats, counters))
                 .syncUninterruptibly()
                 .getNow();
     }
