@@ -22,6 +22,8 @@ enum Figure {
     CONNECTIONS("connections", "connections", true, 0),
     MILLION_MIB("mebibytesForMillion", "MiB for a million (estimate)", false, 0),
     FIRST_BYTE_MILLIS("firstByteMillis", "ms", false, 0),
+    WARM_UP_SECONDS("warmUpSeconds", "s until full speed", false, 1),
+    FIRST_SECOND_SHARE("firstSecondShare", "share of it in the first second", true, 2),
     LONG_PAUSES("pausesOver5Millis", "pauses over 5 ms", false, 0),
     PAUSES("pauses", "pauses", false, 0),
     LONGEST_PAUSE_MILLIS("longestPauseMillis", "longest pause ms", false, 2),

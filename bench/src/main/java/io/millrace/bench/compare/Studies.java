@@ -4,10 +4,12 @@ import java.util.List;
 
 /** Everything that can be measured, in the order of the tables. Another workload is one entry more. */
 final class Studies {
+    private static final ProductionStudy PRODUCTION_H2 = new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false);
+
     private static final List<Study> ALL = List.of(
             new ProductionStudy("production-http1", "Production, HTTP/1.1", ProductionStudy.HTTP1, false),
             new ProductionStudy("production-tls", "Production, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, false),
-            new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false),
+            PRODUCTION_H2,
             new ProductionStudy("varied-http1", "Varied requests, HTTP/1.1", ProductionStudy.HTTP1, true),
             new ProductionStudy("varied-tls", "Varied requests, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, true),
             new ProductionStudy("varied-h2", "Varied requests, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, true),
@@ -39,6 +41,7 @@ final class Studies {
             new MemoryStudy("download-memory", "stalled download", MemoryStudy.Holding.STALLED_DOWNLOAD, 200),
             new MemoryStudy("upload-memory", "stalled upload", MemoryStudy.Holding.STALLED_UPLOAD, 200),
             new FirstByte("start", "start to first byte"),
+            new WarmUpStudy("warm-up", "start to full speed, HTTP/2 over TLS", PRODUCTION_H2),
             new Pauses("pauses", "pauses at 20,000 req/s"));
 
     private Studies() {}

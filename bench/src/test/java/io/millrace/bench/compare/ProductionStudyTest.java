@@ -26,6 +26,11 @@ class ProductionStudyTest {
     }
 
     @Test
+    void warmUpEndsWithTheFirstSecondNearTheFinalSpeed() {
+        assertThat(WarmUpStudy.slowSeconds(new double[] {10, 40, 89, 91, 70, 100, 100, 300, 100})).isEqualTo(3);
+    }
+
+    @Test
     void outputWithoutCountsIsShown() {
         assertThatThrownBy(() -> H2load.parse("Could not connect to host", 2))
                 .isInstanceOf(CannotCompare.class)
