@@ -4,7 +4,8 @@ import java.util.List;
 
 /** Everything that can be measured, in the order of the tables. Another workload is one entry more. */
 final class Studies {
-    private static final ProductionStudy PRODUCTION_H2 = new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false);
+    private static final ProductionStudy PRODUCTION_H2 =
+            new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false);
 
     private static final List<Study> ALL = List.of(
             new ProductionStudy("production-http1", "Production, HTTP/1.1", ProductionStudy.HTTP1, false),

@@ -35,14 +35,19 @@ record WarmUpStudy(String name, String title, ProductionStudy workload) implemen
             for (int second = 0; second < speeds.length; second++) {
                 CpuTime before = Proc.cpuTime(server.pid());
                 long completed = workload.load(lab, server, 1).completed();
-                speeds[second] = completed / Proc.cpuTime(server.pid()).minus(before).seconds();
+                speeds[second] =
+                        completed / Proc.cpuTime(server.pid()).minus(before).seconds();
             }
             lab.discardLogs(contender);
             return Measured.of(Map.of(
-                    Figure.WARM_UP_SECONDS, (double) slowSeconds(speeds),
-                    Figure.FIRST_SECOND_SHARE, speeds[0] / finalSpeed(speeds),
-                    Figure.PER_CPU_SECOND, finalSpeed(speeds),
-                    Figure.RESIDENT_MIB, Proc.residentBytes(server.pid()) / 1048576.0));
+                    Figure.WARM_UP_SECONDS,
+                    (double) slowSeconds(speeds),
+                    Figure.FIRST_SECOND_SHARE,
+                    speeds[0] / finalSpeed(speeds),
+                    Figure.PER_CPU_SECOND,
+                    finalSpeed(speeds),
+                    Figure.RESIDENT_MIB,
+                    Proc.residentBytes(server.pid()) / 1048576.0));
         }
     }
 

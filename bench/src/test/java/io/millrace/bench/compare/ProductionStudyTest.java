@@ -27,7 +27,8 @@ class ProductionStudyTest {
 
     @Test
     void warmUpEndsWithTheFirstSecondNearTheFinalSpeed() {
-        assertThat(WarmUpStudy.slowSeconds(new double[] {10, 40, 89, 91, 70, 100, 100, 300, 100})).isEqualTo(3);
+        assertThat(WarmUpStudy.slowSeconds(new double[] {10, 40, 89, 91, 70, 100, 100, 300, 100}))
+                .isEqualTo(3);
     }
 
     @Test

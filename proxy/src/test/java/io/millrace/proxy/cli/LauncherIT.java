@@ -163,6 +163,19 @@ class LauncherIT {
     }
 
     @Test
+    void leavesTheInitialHeapToAUserWhoSizesTheHeap() throws Exception {
+        build();
+        assertThat(run(launcher).lines()).contains("[-Xms128m]");
+
+        environment.put("JAVA_TOOL_OPTIONS", "-Xmx64m");
+        assertThat(run(launcher).lines()).contains("[-XX:NewSize=8m]").doesNotContain("[-Xms128m]");
+
+        environment.remove("JAVA_TOOL_OPTIONS");
+        environment.put("MILLRACE_JVM_OPTS", "-XX:MaxRAMPercentage=1");
+        assertThat(run(launcher).lines()).contains("[-XX:NewSize=8m]").doesNotContain("[-Xms128m]");
+    }
+
+    @Test
     void givesCommandsOfAMomentASmallJvm() throws Exception {
         build();
         assertThat(run(launcher, "ctl", "status").lines())
