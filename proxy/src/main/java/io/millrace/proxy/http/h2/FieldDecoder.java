@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -34,7 +34,7 @@ final class FieldDecoder {
             readTableSizes(in);
             long listBytes = 0;
             while (in.hasMore()) {
-                HeaderLine line = readField(in);
+                DecodedHeader line = readField(in);
                 listBytes += line.listedBytes();
                 if (listBytes > maxListBytes) {
                     throw new Http2Error(Flood.FIELDS);
@@ -60,7 +60,7 @@ final class FieldDecoder {
         }
     }
 
-    private HeaderLine readField(HpackInput in) throws Http2Error {
+    private DecodedHeader readField(HpackInput in) throws Http2Error {
         int first = in.peek();
         if ((first & INDEXED) != 0) {
             return table.get(in.integer(7));
@@ -70,7 +70,7 @@ final class FieldDecoder {
         }
         boolean inserted = (first & INSERTED) != 0;
         int nameIndex = in.integer(inserted ? 6 : 4);
-        HeaderLine line = nameIndex == 0 ? in.literal() : in.literal(table.get(nameIndex));
+        DecodedHeader line = nameIndex == 0 ? in.literal() : in.literal(table.get(nameIndex));
         if (inserted) {
             table.insert(line);
         }

@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 
 /** Who takes the fields of one block, in their order, as they are decompressed. Threading: the connection's worker. */
 public interface FieldReceiver {
@@ -9,5 +9,5 @@ public interface FieldReceiver {
      * A pseudo-field or field. Ownership: valid during the call only. Errors: what is wrong with it is kept, and told when the block is
      * complete.
      */
-    void field(HeaderLine line);
+    void field(DecodedHeader line);
 }

@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import java.util.concurrent.TimeUnit;
 
 /** The time that a client of gRPC gives its call. Spec: gRPC over HTTP/2, "Timeout": up to 8 digits and a unit. */
@@ -14,7 +14,7 @@ final class GrpcTimeout {
     private GrpcTimeout() {}
 
     /** The nanoseconds that the value of a grpc-timeout field stands for; {@link #NONE} for one that is malformed. */
-    static long nanos(HeaderLine line) {
+    static long nanos(DecodedHeader line) {
         byte[] b = line.bytes();
         int from = line.valueStart();
         int digits = line.valueLength() - 1;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,7 +21,7 @@ final class HpackInput {
 
     private final Text block = new Text();
     private final Text text = new Text();
-    private final HeaderLine literal = new HeaderLine();
+    private final DecodedHeader literal = new DecodedHeader();
     private int position;
     private int end;
 
@@ -77,25 +77,25 @@ final class HpackInput {
     }
 
     /** Reads a name and a value. Ownership: valid until the next literal. */
-    HeaderLine literal() throws Http2Error {
+    DecodedHeader literal() throws Http2Error {
         text.restart();
         string();
         return value();
     }
 
     /** Reads a value for the name of {@code entry}. Ownership: valid until the next literal. */
-    HeaderLine literal(HeaderLine entry) throws Http2Error {
+    DecodedHeader literal(DecodedHeader entry) throws Http2Error {
         text.restart();
         text.add(entry.bytes(), entry.start(), entry.nameLength());
         return value();
     }
 
-    private HeaderLine value() throws Http2Error {
+    private DecodedHeader value() throws Http2Error {
         int nameLength = text.length();
         text.add(':').add(' ');
         string();
         text.add('\r').add('\n');
-        literal.inspect(text.bytes(), nameLength, text.length() - nameLength - HeaderLine.SYNTAX_BYTES);
+        literal.inspect(text.bytes(), nameLength, text.length() - nameLength - DecodedHeader.SYNTAX_BYTES);
         return literal;
     }
 

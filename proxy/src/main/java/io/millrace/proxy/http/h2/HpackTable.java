@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,9 +28,9 @@ final class HpackTable {
 
     private static final byte[] NO_LINES = {};
     private static final int[] NO_ENTRIES = {};
-    private static final HeaderLine[] STATIC = StaticNames.table();
+    private static final DecodedHeader[] STATIC = StaticNames.table();
 
-    private final HeaderLine found = new HeaderLine();
+    private final DecodedHeader found = new DecodedHeader();
     private byte[] lines = NO_LINES;
     private int linesEnd;
     private int[] entries = NO_ENTRIES;
@@ -40,7 +40,7 @@ final class HpackTable {
     private int capacityBytes = FrameType.DEFAULT_TABLE_BYTES;
 
     /** The entry at an HPACK index. Ownership: valid until the next call of any method. */
-    HeaderLine get(int index) throws Http2Error {
+    DecodedHeader get(int index) throws Http2Error {
         if (index < 1 || index > STATIC.length + count) {
             throw new Http2Error(ErrorCode.COMPRESSION_ERROR, "HPACK index " + index + " is not in the table");
         }
@@ -58,7 +58,7 @@ final class HpackTable {
     }
 
     /** Copies a line that lies outside the table. One that is larger than the table empties it. */
-    void insert(HeaderLine line) {
+    void insert(DecodedHeader line) {
         evictTo(capacityBytes - line.listedBytes());
         if (line.listedBytes() > capacityBytes) {
             return;
@@ -98,7 +98,7 @@ final class HpackTable {
 
     private void evictTo(int bytes) {
         while (count > 0 && listedBytes > bytes) {
-            listedBytes -= HeaderLine.listedBytes(entries[oldestAt + NAME_LENGTH], entries[oldestAt + VALUE_LENGTH]);
+            listedBytes -= DecodedHeader.listedBytes(entries[oldestAt + NAME_LENGTH], entries[oldestAt + VALUE_LENGTH]);
             oldestAt = entryAt(1);
             count--;
         }

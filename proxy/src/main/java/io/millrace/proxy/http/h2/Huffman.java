@@ -83,7 +83,9 @@ final class Huffman {
             int firstLength = LENGTHS[SORTED[first]];
             int firstCode = first - CODE_OFFSET[firstLength];
             addStep(firstCode, firstLength, 1, SORTED[first]);
-            for (int second = 0; firstLength <= LONGEST_IN_PAIR && LENGTHS[SORTED[second]] <= LONGEST_IN_PAIR; second++) {
+            for (int second = 0;
+                    firstLength <= LONGEST_IN_PAIR && LENGTHS[SORTED[second]] <= LONGEST_IN_PAIR;
+                    second++) {
                 int length = LENGTHS[SORTED[second]];
                 int codes = (firstCode << length) | (second - CODE_OFFSET[length]);
                 addStep(codes, firstLength + length, 2, (SORTED[second] << Byte.SIZE) | SORTED[first]);

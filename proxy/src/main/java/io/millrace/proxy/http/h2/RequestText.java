@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.millrace.proxy.http.wire.RequestHead;
 
 /**
@@ -58,7 +58,7 @@ public final class RequestText implements FieldReceiver {
     private static final byte[] CONTENT_TYPE_NAME = FieldOctets.ascii("content-type");
     private static final byte[] GRPC_TIMEOUT_NAME = FieldOctets.ascii("grpc-timeout");
     private static final byte[] WEBSOCKET_KEY_NAME = FieldOctets.ascii("sec-websocket-key");
-    private static final int COOKIE_TRAITS = HeaderLine.of("cookie", "").traits();
+    private static final int COOKIE_TRAITS = DecodedHeader.of("cookie", "").traits();
 
     private RequestHead target;
     private int maxListBytes;
@@ -73,7 +73,7 @@ public final class RequestText implements FieldReceiver {
     private boolean knownScheme;
 
     private final Text cookies = new Text();
-    private final HeaderLine cookieLine = new HeaderLine();
+    private final DecodedHeader cookieLine = new DecodedHeader();
     private boolean hasHost;
     private boolean hostDiffers;
     private boolean regular;
@@ -110,7 +110,7 @@ public final class RequestText implements FieldReceiver {
     }
 
     @Override
-    public void field(HeaderLine line) {
+    public void field(DecodedHeader line) {
         listBytes += line.listedBytes();
         tooLarge |= listBytes > maxListBytes;
         if (malformed || tooLarge) {
@@ -126,7 +126,7 @@ public final class RequestText implements FieldReceiver {
         }
     }
 
-    private boolean takePseudoField(HeaderLine line) {
+    private boolean takePseudoField(DecodedHeader line) {
         if (line.nameIs(PATH_NAME)) {
             return takeOnce(path, line);
         }
@@ -144,7 +144,7 @@ public final class RequestText implements FieldReceiver {
         return line.nameIs(PROTOCOL_NAME) && takeOnce(protocol, line);
     }
 
-    private static boolean takeOnce(Text value, HeaderLine line) {
+    private static boolean takeOnce(Text value, DecodedHeader line) {
         boolean first = value.isEmpty();
         value.addValue(line);
         return first;
@@ -172,7 +172,7 @@ public final class RequestText implements FieldReceiver {
         target.advance();
     }
 
-    private boolean takeField(HeaderLine line) {
+    private boolean takeField(DecodedHeader line) {
         switch (line.kind()) {
             case OTHER -> {
                 if (line.nameIs(CONTENT_TYPE_NAME)) {
@@ -202,7 +202,7 @@ public final class RequestText implements FieldReceiver {
         return true;
     }
 
-    private boolean takeHost(HeaderLine line) {
+    private boolean takeHost(DecodedHeader line) {
         boolean first = !hasHost;
         hasHost = true;
         if (authority.isEmpty()) {
@@ -213,7 +213,7 @@ public final class RequestText implements FieldReceiver {
         return first;
     }
 
-    private boolean takeCookie(HeaderLine crumb) {
+    private boolean takeCookie(DecodedHeader crumb) {
         if (cookies.isEmpty()) {
             cookies.add(COOKIE);
         } else {

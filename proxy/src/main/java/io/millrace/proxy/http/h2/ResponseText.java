@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.millrace.proxy.http.wire.Refusal;
 import io.millrace.proxy.http.wire.ResponseHead;
 
@@ -46,7 +46,7 @@ public final class ResponseText implements FieldReceiver {
     }
 
     @Override
-    public void field(HeaderLine line) {
+    public void field(DecodedHeader line) {
         listBytes += line.listedBytes();
         if (refusal == null && listBytes > maxListBytes) {
             refusal = Refusal.HEAD_TOO_LARGE;
@@ -61,7 +61,7 @@ public final class ResponseText implements FieldReceiver {
     }
 
     /** The three digits; that they are such is for the parser to see, once nothing among them can end the line. 101 is not in HTTP/2. */
-    private boolean takeStatus(HeaderLine line) {
+    private boolean takeStatus(DecodedHeader line) {
         if (!line.nameIs(STATUS)
                 || line.valueLength() != 3
                 || !line.isValidPseudo()
@@ -89,7 +89,7 @@ public final class ResponseText implements FieldReceiver {
         return octet >= '0' && octet <= '9';
     }
 
-    private boolean takeField(HeaderLine line) {
+    private boolean takeField(DecodedHeader line) {
         boolean sound = line.isValidRegular() && !line.isConnectionSpecific();
         if (sound) {
             head.feed(line.bytes(), line.start(), line.length());

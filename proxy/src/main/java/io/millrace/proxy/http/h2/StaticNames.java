@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +42,8 @@ final class StaticNames {
     private record Entry(byte[] name, int index) {}
 
     /** The whole static table. Index 1 comes first. */
-    static HeaderLine[] table() {
-        List<HeaderLine> table = new ArrayList<>();
+    static DecodedHeader[] table() {
+        List<DecodedHeader> table = new ArrayList<>();
         add(table, ":authority", "");
         add(table, ":method", "GET", "POST");
         add(table, ":path", "/", "/index.html");
@@ -52,12 +52,12 @@ final class StaticNames {
         for (String name : REGULAR) {
             add(table, name, name.equals("accept-encoding") ? "gzip, deflate" : "");
         }
-        return table.toArray(HeaderLine[]::new);
+        return table.toArray(DecodedHeader[]::new);
     }
 
-    private static void add(List<HeaderLine> table, String name, String... values) {
+    private static void add(List<DecodedHeader> table, String name, String... values) {
         for (String value : values) {
-            table.add(HeaderLine.of(name, value));
+            table.add(DecodedHeader.of(name, value));
         }
     }
 

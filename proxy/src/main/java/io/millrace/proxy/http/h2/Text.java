@@ -1,6 +1,6 @@
 package io.millrace.proxy.http.h2;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import java.util.Arrays;
 
 /**
@@ -49,7 +49,7 @@ final class Text {
         return length == text.length && Arrays.equals(bytes, 0, length, text, 0, length);
     }
 
-    Text addValue(HeaderLine line) {
+    Text addValue(DecodedHeader line) {
         return add(line.bytes(), line.valueStart(), line.valueLength());
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.proxy.http.h2;
 
 import io.millrace.proxy.http.wire.ChunkReader;
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.millrace.proxy.http.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
 
@@ -42,7 +42,7 @@ public final class TrailerText implements FieldReceiver {
     }
 
     @Override
-    public void field(HeaderLine line) {
+    public void field(DecodedHeader line) {
         listBytes += line.listedBytes();
         malformed |= listBytes > maxListBytes || ++fieldCount > maxFields || !line.isValidRegular();
         if (!malformed) {

@@ -124,7 +124,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
      * Takes a valid regular header without scanning it. All bytes fed so far must be whole lines that {@link #advance} has read. Does
      * nothing once the head is refused.
      */
-    public final void append(HeaderLine line) {
+    public final void append(DecodedHeader line) {
         if (refusal != null) {
             return;
         }

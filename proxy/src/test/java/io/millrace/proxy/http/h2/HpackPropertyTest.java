@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.http.wire.HeaderLine;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -29,15 +29,15 @@ class HpackPropertyTest {
     private static final String BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_+/=; ";
     private static final List<String> NAMES = List.of(":path", "cookie", "authorization", "host", "x-a", "x_b", "te");
 
-    static String text(HeaderLine line) {
+    static String text(DecodedHeader line) {
         return name(line) + "=" + value(line);
     }
 
-    private static String name(HeaderLine line) {
+    private static String name(DecodedHeader line) {
         return new String(line.bytes(), line.start(), line.nameLength(), ISO_8859_1);
     }
 
-    private static String value(HeaderLine line) {
+    private static String value(DecodedHeader line) {
         return new String(line.bytes(), line.valueStart(), line.valueLength(), ISO_8859_1);
     }
 
@@ -82,7 +82,7 @@ class HpackPropertyTest {
             List<String> fields = new ArrayList<>();
             try {
                 ours.decode(Unpooled.wrappedBuffer(block), line -> {
-                    HeaderLine fresh = RequestTextTest.line(name(line), value(line));
+                    DecodedHeader fresh = RequestTextTest.line(name(line), value(line));
                     assertThat(line.traits()).isEqualTo(fresh.traits());
                     assertThat(Arrays.copyOfRange(line.bytes(), line.start(), line.start() + line.length()))
                             .isEqualTo(fresh.bytes());

@@ -3,9 +3,9 @@ package io.millrace.proxy.http.h2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.http.h2.RequestText.Verdict;
+import io.millrace.proxy.http.wire.DecodedHeader;
 import io.millrace.proxy.http.wire.HeadRules;
 import io.millrace.proxy.http.wire.HeadRules.UnderscoreNames;
-import io.millrace.proxy.http.wire.HeaderLine;
 import io.millrace.proxy.http.wire.Progress;
 import io.millrace.proxy.http.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +30,8 @@ class RequestTextTest {
 
     private RequestHead completed;
 
-    static HeaderLine line(String name, String value) {
-        HeaderLine line = new HeaderLine();
+    static DecodedHeader line(String name, String value) {
+        DecodedHeader line = new DecodedHeader();
         line.inspect(
                 (name + ": " + value + "\r\n").getBytes(StandardCharsets.ISO_8859_1), name.length(), value.length());
         return line;

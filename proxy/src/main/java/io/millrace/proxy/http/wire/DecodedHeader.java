@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Threading: one thread. Ownership: the bytes are borrowed. Spec: RFC 9113 section 8.2.1.
  */
 @NullMarked
-public final class HeaderLine {
+public final class DecodedHeader {
 
     /** The colon, the space and CRLF. */
     public static final int SYNTAX_BYTES = 4;
@@ -32,8 +32,8 @@ public final class HeaderLine {
     private int traits;
 
     /** A line with its own bytes. Both texts must be ASCII. */
-    public static HeaderLine of(String name, String value) {
-        HeaderLine line = new HeaderLine();
+    public static DecodedHeader of(String name, String value) {
+        DecodedHeader line = new DecodedHeader();
         line.inspect(Octets.ascii(name + ": " + value + "\r\n"), name.length(), value.length());
         return line;
     }
