@@ -31,15 +31,24 @@ final class LineBuffer {
         return length;
     }
 
-    /** Makes room for {@code count} bytes. Returns whether they may be added. */
+    /** Makes room for {@code count} bytes and the slack of a {@link FixedText}. Returns whether they may be added. */
     private boolean room(int count) {
-        if (length + count > MAX_BYTES) {
+        return length + count + FixedText.SLACK_BYTES <= bytes.length || grow(length + count);
+    }
+
+    private boolean grow(int needed) {
+        if (needed > MAX_BYTES) {
             return false;
         }
-        if (length + count > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + count));
-        }
+        bytes = Arrays.copyOf(bytes, Math.min(MAX_BYTES, Math.max(2 * bytes.length, needed)) + FixedText.SLACK_BYTES);
         return true;
+    }
+
+    void add(FixedText text) {
+        if (room(text.length())) {
+            text.copyTo(bytes, length);
+            length += text.length();
+        }
     }
 
     void add(byte[] source) {
@@ -63,22 +72,24 @@ final class LineBuffer {
     void add(String word) {
         if (room(word.length())) {
             for (int at = 0; at < word.length(); at++) {
-                bytes[length++] = (byte) word.charAt(at);
+                bytes[length + at] = (byte) word.charAt(at);
             }
+            length += word.length();
         }
     }
 
-    /** Ends the line, whatever was left out of it. */
+    /** Ends the line, whatever was left out of it. The slack has room for that. */
     void end() {
-        if (length == bytes.length) {
-            bytes = Arrays.copyOf(bytes, length + 1);
-        }
         bytes[length++] = '\n';
     }
 
     /** Adds a decimal number. */
     void add(long number) {
         if (!room(LONGEST_NUMBER)) {
+            return;
+        }
+        if (number >= 0 && number < 10) {
+            bytes[length++] = (byte) ('0' + number);
             return;
         }
         if (number < 0) {
@@ -101,17 +112,17 @@ final class LineBuffer {
         return digits;
     }
 
-    /** Adds a number of {@code digits} digits, with zeros in front. */
-    void addPadded(int number, int digits) {
-        if (!room(digits)) {
-            return;
+    /** Adds a decimal point and three digits. */
+    void addThousandths(int thousandths) {
+        if (room(4)) {
+            int hundredths = thousandths / 10;
+            int tenths = hundredths / 10;
+            bytes[length] = '.';
+            bytes[length + 1] = (byte) ('0' + tenths);
+            bytes[length + 2] = (byte) ('0' + hundredths - 10 * tenths);
+            bytes[length + 3] = (byte) ('0' + thousandths - 10 * hundredths);
+            length += 4;
         }
-        int rest = number;
-        for (int at = length + digits - 1; at >= length; at--) {
-            bytes[at] = (byte) ('0' + rest % 10);
-            rest /= 10;
-        }
-        length += digits;
     }
 
     /** Adds 16 hexadecimal digits. */
@@ -126,12 +137,22 @@ final class LineBuffer {
 
     /** Adds text from outside, so that it neither ends a line nor a quoted value. */
     void addEscaped(byte[] source, int from, int to, Escape escape) {
+        if (room(to - from) && LineScan.copyIfPlain(source, from, to, bytes, length)) {
+            length += to - from;
+        } else {
+            addWithEscapes(source, from, to, escape);
+        }
+    }
+
+    private void addWithEscapes(byte[] source, int from, int to, Escape escape) {
         int clean = from;
-        for (int at = LineScan.plainEnd(source, from, to); at < to; at = LineScan.plainEnd(source, clean, to)) {
-            add(source, clean, at);
-            clean = at + 1;
-            if (room(Escape.LONGEST)) {
-                length = escape.write(source[at], bytes, length);
+        for (int at = from; at < to; at++) {
+            if (Escape.needs(source[at])) {
+                add(source, clean, at);
+                clean = at + 1;
+                if (room(Escape.LONGEST)) {
+                    length = escape.write(source[at], bytes, length);
+                }
             }
         }
         add(source, clean, to);

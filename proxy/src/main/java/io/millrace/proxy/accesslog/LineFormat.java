@@ -20,18 +20,19 @@ public final class LineFormat {
      * @param fieldOrNull what is known, or null for a field of the request
      * @param slot of the text that it takes, -1 for none
      */
-    private record Step(byte[] before, LogField fieldOrNull, int slot) {}
+    private record Step(FixedText before, LogField fieldOrNull, int slot) {}
 
-    private final List<Step> steps = new ArrayList<>();
+    private final Step[] steps;
     private final List<byte[]> fieldNames = new ArrayList<>();
     private final List<String> known = new ArrayList<>();
-    private final byte[] after;
+    private final FixedText after;
     private final boolean json;
     private final boolean showsRealClient;
 
     public LineFormat(LogFormat format) {
         json = format.json();
         showsRealClient = format.parts().contains(new LogPart.Known(LogField.REAL_CLIENT));
+        List<Step> planned = new ArrayList<>();
         StringBuilder before = new StringBuilder(json ? "{" : "");
         for (LogPart part : format.parts()) {
             if (part instanceof LogPart.Literal literal) {
@@ -40,15 +41,16 @@ public final class LineFormat {
             }
             Step step = part instanceof LogPart.Known fact ? known(fact.field()) : field((LogPart.RequestField) part);
             if (json) {
-                before.append(steps.isEmpty() ? "" : ",")
+                before.append(planned.isEmpty() ? "" : ",")
                         .append('"')
                         .append(name(part))
                         .append("\":");
             }
-            steps.add(new Step(ascii(before.toString()), step.fieldOrNull(), step.slot()));
+            planned.add(new Step(new FixedText(before.toString()), step.fieldOrNull(), step.slot()));
             before.setLength(0);
         }
-        after = ascii(before + (json ? "}" : ""));
+        steps = planned.toArray(Step[]::new);
+        after = new FixedText(before + (json ? "}" : ""));
     }
 
     private Step known(LogField field) {
@@ -96,8 +98,7 @@ public final class LineFormat {
 
     void write(AccessRecord record, LineWriter out) {
         out.begin(json);
-        for (int i = 0; i < steps.size(); i++) {
-            Step step = steps.get(i);
+        for (Step step : steps) {
             out.asItStands(step.before());
             if (step.fieldOrNull() == null) {
                 out.text(record, step.slot());

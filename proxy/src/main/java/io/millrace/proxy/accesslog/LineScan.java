@@ -32,24 +32,33 @@ final class LineScan {
         return count;
     }
 
-    /** The offset of the first byte that needs an {@link Escape}, or {@code to}. */
-    static int plainEnd(byte[] text, int from, int to) {
-        int at = from;
-        while (at <= to - Long.BYTES && isPlain((long) WORDS.get(text, at))) {
-            at += Long.BYTES;
+    /** Copies text in which no byte needs an {@link Escape}. Otherwise returns false, perhaps after copying a part. */
+    static boolean copyIfPlain(byte[] text, int from, int to, byte[] target, int targetFrom) {
+        int shift = targetFrom - from;
+        int lastWord = to - Long.BYTES;
+        if (lastWord < from) {
+            boolean escapes = false;
+            for (int at = from; at < to; at++) {
+                escapes |= Escape.needs(text[at]);
+                target[at + shift] = text[at];
+            }
+            return !escapes;
         }
-        while (at < to && !Escape.needs(text[at])) {
-            at++;
+        long marks = 0;
+        for (int at = from; at < lastWord; at += Long.BYTES) {
+            marks |= copyWord(text, at, target, at + shift);
         }
-        return at;
+        // The last word may overlap the one before it.
+        return ((marks | copyWord(text, lastWord, target, lastWord + shift)) & EACH_HIGH_BIT) == 0;
     }
 
-    /** Each term sets the high bit of a byte of its kind: control, DEL or above, quote, backslash. */
-    private static boolean isPlain(long word) {
-        long marks = (word - (EACH_ONE * ' '))
+    /** Each term of the result sets the high bit of a byte of its kind: control, DEL or above, quote, backslash. */
+    private static long copyWord(byte[] text, int at, byte[] target, int targetAt) {
+        long word = (long) WORDS.get(text, at);
+        WORDS.set(target, targetAt, word);
+        return (word - (EACH_ONE * ' '))
                 | (word + EACH_ONE)
                 | ((word ^ (EACH_ONE * '"')) - EACH_ONE)
                 | ((word ^ (EACH_ONE * '\\')) - EACH_ONE);
-        return (marks & EACH_HIGH_BIT) == 0;
     }
 }

@@ -18,8 +18,8 @@ final class LineWriter {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int CLIENT_CLOSED = 499;
     private static final int NO_RESPONSE = 444;
-    private static final byte[] JSON_NULL = LineFormat.ascii("null");
-    private static final byte[] DASH = LineFormat.ascii("-");
+    private static final FixedText JSON_NULL = new FixedText("null");
+    private static final FixedText DASH = new FixedText("-");
 
     private final LineBuffer out = new LineBuffer();
     private final TimeText iso = new TimeText(TimeText.Style.ISO);
@@ -52,8 +52,8 @@ final class LineWriter {
         raw = true;
     }
 
-    void asItStands(byte[] ascii) {
-        out.add(ascii);
+    void asItStands(FixedText text) {
+        out.add(text);
     }
 
     void end() {
@@ -236,8 +236,7 @@ final class LineWriter {
             return;
         }
         out.add(nanos / NANOS_PER_MILLI);
-        out.add('.');
-        out.addPadded((int) (nanos / 1000 % 1000), 3);
+        out.addThousandths((int) (nanos / 1000 % 1000));
     }
 
     /** Request, queue, connect, answer and all, or without a request queue, connect and all. */

@@ -49,8 +49,7 @@ final class TimeText {
         }
         out.add(text);
         if (style.point != null) {
-            out.add('.');
-            out.addPadded((int) Math.floorMod(millis, 1000L), 3);
+            out.addThousandths((int) Math.floorMod(millis, 1000L));
         }
         out.add(style.end);
     }

@@ -3,6 +3,7 @@ package io.millrace.proxy.accesslog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -22,15 +23,17 @@ class LineScanTest {
             }
             int to = random.nextInt(text.length + 1);
             int from = random.nextInt(to + 1);
-            int plainEnd = to;
+            boolean plain = true;
             int lines = 0;
             for (int at = to - 1; at >= 0; at--) {
                 int octet = text[at] & 0xff;
                 boolean escaped = octet < ' ' || octet > '~' || octet == '"' || octet == '\\';
-                plainEnd = escaped && at >= from ? at : plainEnd;
+                plain &= !escaped || at < from;
                 lines += octet == '\n' ? 1 : 0;
             }
-            assertThat(LineScan.plainEnd(text, from, to)).as("round %d", round).isEqualTo(plainEnd);
+            byte[] copy = new byte[1 + to - from];
+            assertThat(LineScan.copyIfPlain(text, from, to, copy, 1)).as("round %d", round).isEqualTo(plain);
+            assertThat(!plain || Arrays.equals(copy, 1, copy.length, text, from, to)).as("round %d", round).isTrue();
             assertThat(LineScan.countLines(ByteBuffer.wrap(text), to))
                     .as("round %d", round)
                     .isEqualTo(lines);
@@ -43,8 +46,7 @@ class LineScanTest {
             for (int at = 0; at < Long.BYTES; at++) {
                 byte[] text = LineFormat.ascii("abcdefgh");
                 text[at] = (byte) octet;
-                assertThat(LineScan.plainEnd(text, 0, text.length))
-                        .isEqualTo(Escape.needs(text[at]) ? at : text.length);
+                assertThat(LineScan.copyIfPlain(text, 0, text.length, new byte[text.length], 0)).isNotEqualTo(Escape.needs(text[at]));
             }
         }
     }
