@@ -32,8 +32,12 @@ class LineScanTest {
                 lines += octet == '\n' ? 1 : 0;
             }
             byte[] copy = new byte[1 + to - from];
-            assertThat(LineScan.copyIfPlain(text, from, to, copy, 1)).as("round %d", round).isEqualTo(plain);
-            assertThat(!plain || Arrays.equals(copy, 1, copy.length, text, from, to)).as("round %d", round).isTrue();
+            assertThat(LineScan.copyIfPlain(text, from, to, copy, 1))
+                    .as("round %d", round)
+                    .isEqualTo(plain);
+            assertThat(!plain || Arrays.equals(copy, 1, copy.length, text, from, to))
+                    .as("round %d", round)
+                    .isTrue();
             assertThat(LineScan.countLines(ByteBuffer.wrap(text), to))
                     .as("round %d", round)
                     .isEqualTo(lines);
@@ -46,7 +50,8 @@ class LineScanTest {
             for (int at = 0; at < Long.BYTES; at++) {
                 byte[] text = LineFormat.ascii("abcdefgh");
                 text[at] = (byte) octet;
-                assertThat(LineScan.copyIfPlain(text, 0, text.length, new byte[text.length], 0)).isNotEqualTo(Escape.needs(text[at]));
+                assertThat(LineScan.copyIfPlain(text, 0, text.length, new byte[text.length], 0))
+                        .isNotEqualTo(Escape.needs(text[at]));
             }
         }
     }
