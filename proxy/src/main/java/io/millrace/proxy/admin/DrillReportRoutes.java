@@ -4,15 +4,14 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.drill.DrillEnd;
 import io.millrace.proxy.drill.report.DrillReport;
 import io.millrace.proxy.drill.report.DrillReport.Verdict;
-import io.millrace.proxy.drill.report.DrillReports;
 import io.millrace.proxy.drill.report.ReportPage;
 import io.millrace.proxy.drill.report.ReportText;
+import io.millrace.proxy.node.Node;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,10 @@ final class DrillReportRoutes {
             long durationMillis,
             Verdict verdict,
             boolean passed,
+
+            @JsonPropertyDescription("Missing while the drill runs")
             DrillEnd.@Nullable Reason endReason,
+
             String summary) {
         static ReportEntry of(DrillReport report) {
             DrillReport.EndCause end = report.end();
@@ -59,10 +61,10 @@ final class DrillReportRoutes {
         }
     }
 
-    private final Supplier<DrillReports> reports;
+    private final Node node;
 
-    DrillReportRoutes(Supplier<DrillReports> reports) {
-        this.reports = reports;
+    DrillReportRoutes(Node node) {
+        this.node = node;
     }
 
     List<Route> routes() {
@@ -78,14 +80,14 @@ final class DrillReportRoutes {
 
     private Answer list() {
         return Answer.json(new ReportList(
-                reports.get().recent().stream().map(ReportEntry::of).toList(),
-                reports.get().problems()));
+                node.drillReports().recent().stream().map(ReportEntry::of).toList(),
+                node.drillReports().problems()));
     }
 
     private Answer show(Call call) throws Problem {
         Format format = call.word("format", Format.class, Format.JSON);
         String id = call.named("id");
-        List<DrillReport> recent = reports.get().recent();
+        List<DrillReport> recent = node.drillReports().recent();
         DrillReport report = recent.stream()
                 .filter(each -> id.equals(LATEST) || id.equals(each.id()))
                 .findFirst()

@@ -104,7 +104,8 @@ final class Service {
                         nodeRoutes(),
                         new GtmRoutes(node).routes(),
                         new GtmOverrideRoutes(node).routes(),
-                        new DrillRoutes(node).routes())
+                        new DrillRoutes(node).routes(),
+                        new DrillReportRoutes(node).routes())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.drill.Drills;
+import io.millrace.proxy.drill.report.DrillReports;
 import io.millrace.proxy.egress.Links;
 import io.millrace.proxy.health.NodeHealth;
 import io.millrace.proxy.listener.Admission;
@@ -54,6 +55,7 @@ public final class Node {
     private final NodeHealth health;
     private final HostNames hostNames;
     private final NodeDecisions decisions;
+    private final NodeDrillReports drillReports;
     private final NodeTls tls;
     private final NodeLogs logs;
     private final NodeListeners listeners;
@@ -97,6 +99,7 @@ public final class Node {
         workers.watchFrom(health.wire().loop());
         hostNames = new HostNames(health, () -> this.snapshot.pools().all(), Seeds.next(), this::putAddressesInForce);
         decisions = new NodeDecisions(config, health);
+        drillReports = new NodeDrillReports(this, config, decisions);
         tls = new NodeTls(health);
         logs = new NodeLogs(count);
         links = new NodeLinks(workers.all());
@@ -117,6 +120,7 @@ public final class Node {
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
         nodeMeters.add(sessions::addMeters);
         nodeMeters.add(decisions::addMeters);
+        nodeMeters.add(drillReports::addMeters);
         nodeMeters.add(collected -> NodeMeters.addCollectors(collected, collectors));
         snapshot = new Snapshot(
                 config,
@@ -143,6 +147,7 @@ public final class Node {
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
+            change.prepare(node.drillReports);
             change.prepare(node.decisions);
             node.joinCluster(config, material.tls(), waits);
             node.apply(change, material, accessLogs);
@@ -190,6 +195,7 @@ public final class Node {
         long beganNanos = NanoClock.now();
         Config before = snapshot.config();
         try (ConfigChange change = new ConfigChange(next)) {
+            change.prepare(drillReports);
             change.prepare(decisions);
             apply(change, change.prepare(tls), change.prepare(logs));
         }
@@ -365,6 +371,11 @@ public final class Node {
         return decisions.drills();
     }
 
+    /** The measurements and reports of drills. Threading: any thread but a worker. */
+    public DrillReports drillReports() {
+        return drillReports.reports();
+    }
+
     /** The event loops, for tests that wait until each has looked at its sockets. */
     List<EventLoop> loops() {
         return workers.all().stream().map(Worker::loop).toList();
@@ -440,6 +451,7 @@ public final class Node {
 
     /** The cluster closes after the workers, so that the peers receive the sessions of the last connections. */
     private void closeParts() {
+        drillReports.close();
         listeners.close();
         retire(snapshot.pools().endpoints());
         gtm.close();

@@ -6,6 +6,7 @@ import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.capacity.Prediction;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.drill.DrillEnd;
 import io.millrace.proxy.drill.report.DrillReport;
 import io.millrace.proxy.drill.report.DrillReport.ShiftTimes;
 import io.millrace.proxy.drill.report.DrillReport.Verdict;
@@ -15,7 +16,6 @@ import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.pool.Pool;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.NullMarked;
@@ -31,7 +31,7 @@ final class NodeDrillReports implements NodePart<DrillReports> {
     private boolean loaded;
     private @Nullable Future<?> baseline;
 
-    NodeDrillReports(Node node, Config config, NodeDecisions decisions, BiConsumer<String, String> abort) {
+    NodeDrillReports(Node node, Config config, NodeDecisions decisions) {
         this.node = node;
         this.reports = new DrillReports(
                 config.node().name(),
@@ -39,7 +39,8 @@ final class NodeDrillReports implements NodePart<DrillReports> {
                 decisions.store().shared(),
                 config.cluster() != null,
                 config.node().stateDir(),
-                abort);
+                (id, reason) -> decisions.drills().abort(id, DrillEnd.Reason.ERROR_RATE, reason));
+        decisions.drills().listen(reports);
     }
 
     DrillReports reports() {
@@ -63,7 +64,9 @@ final class NodeDrillReports implements NodePart<DrillReports> {
         }
     }
 
-    void addMeters(Registration metrics) {
+    void addMeters(Registration metrics) {}
+
+    void addDrillMetrics(Registration metrics) {
         for (Verdict verdict : List.of(Verdict.PASSED, Verdict.FAILED, Verdict.INCONCLUSIVE)) {
             metrics.counter(
                     PREFIX + "verdicts",

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.drill.Drill;
 import io.millrace.proxy.drill.DrillEnd;
 import io.millrace.proxy.drill.Drills;
+import io.millrace.proxy.drill.report.DrillProgress;
 import io.millrace.proxy.loop.WallClock;
 import io.millrace.proxy.node.Node;
 import java.time.Duration;
@@ -45,11 +46,15 @@ public record DrillStatus(
 
         Phase phase,
 
-        @JsonPropertyDescription("The latest reason for which a hold would have been aborted") @Nullable
+        @JsonPropertyDescription("The latest reason for which a hold would have been aborted; missing if none")
+        @Nullable
         String alarm,
 
         @JsonPropertyDescription("Missing while it runs") @Nullable
-        DrillEnd end) {
+        DrillEnd end,
+
+        @JsonPropertyDescription("The figures so far; missing in the first moments and after the end") @Nullable
+        DrillProgress progress) {
 
     /** Whether the targets are still failed. */
     public enum Phase {
@@ -60,7 +65,7 @@ public record DrillStatus(
     /** The running drill of a node, or else its last one; null if it has had none since it started. */
     public static @Nullable DrillStatus latest(Node node) {
         Drills.State state = node.drills().latest();
-        return state == null ? null : of(state);
+        return state == null ? null : of(state, node);
     }
 
     /** Null if no drill runs. */
@@ -69,7 +74,7 @@ public record DrillStatus(
         return latest == null || latest.phase() == Phase.ENDED ? null : latest;
     }
 
-    private static DrillStatus of(Drills.State state) {
+    private static DrillStatus of(Drills.State state, Node node) {
         Drill drill = state.drill();
         DrillEnd end = state.end();
         Instant now = end == null ? WallClock.source().instant() : end.at();
@@ -90,7 +95,8 @@ public record DrillStatus(
                 endsAt == null || end != null ? null : (Long) seconds(now, endsAt),
                 end == null ? Phase.RUNNING : Phase.ENDED,
                 state.alarm(),
-                end);
+                end,
+                end == null ? node.drillReports().progress(drill.id()) : null);
     }
 
     private static long seconds(Instant from, Instant to) {

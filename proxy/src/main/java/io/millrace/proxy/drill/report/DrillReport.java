@@ -26,11 +26,14 @@ public record DrillReport(
         String reason,
         @JsonPropertyDescription("When the targets failed") Instant startedAt,
 
-        @JsonPropertyDescription("When the rollback began") @Nullable
+        @JsonPropertyDescription("When the rollback began; missing while the drill runs") @Nullable
         Instant endedAt,
 
         long durationMillis,
-        @Nullable EndCause end,
+
+        @JsonPropertyDescription("Missing while the drill runs") @Nullable
+        EndCause end,
+
         Verdict verdict,
         boolean passed,
 
@@ -115,10 +118,13 @@ public record DrillReport(
             @Nullable Double predictedShare,
             @JsonPropertyDescription("The busiest second") Workload peak,
 
-            @JsonPropertyDescription("The predicted load at the peak demand of the last 24 hours") @Nullable
+            @JsonPropertyDescription(
+                    "The predicted load at the peak demand of the last 24 hours; missing without demand")
+            @Nullable
             Workload predicted,
 
-            @Nullable Workload capacity) {}
+            @JsonPropertyDescription("Missing if none is declared") @Nullable
+            Workload capacity) {}
 
     /** What one node contributed. */
     public record NodeResult(

@@ -92,6 +92,9 @@ public final class DrillReports implements DrillListener {
 
     @Override
     public void onStarted(Drill drill, boolean resumed) {
+        if (sampler.isShutdown()) {
+            return;
+        }
         Measurement previous = current;
         if (previous != null) {
             previous.recorder().finish();

@@ -219,6 +219,9 @@ final class Judge {
         if (!plan.addressPools().isEmpty() && evidence.dns().isEmpty()) {
             notes.add("No DNS policy answered with the failed address pools, so no answer had to change.");
         }
+        evidence.nodes().stream()
+                .filter(node -> node.state() == Coverage.UNREACHABLE)
+                .forEach(node -> notes.add("Node " + node.name() + " was unreachable throughout, and is not counted."));
         if (returning) {
             notes.add("Traffic is still returning. The time to return will be added to this report.");
         } else if (evidence.hasEndpoints() && times.returnMillis() == null) {

@@ -8,6 +8,7 @@ import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Measurement {
+    private static final int TOPIC = 6;
     /** How long after the rollback the verdict waits for the other nodes. */
     private static final long VERDICT_WAIT_MILLIS = 3_000;
     /** How long after the rollback a node that was cut off can still complete the report. */
@@ -33,7 +35,10 @@ final class Measurement {
     private final Drill drill;
     private final Recorder recorder;
     private final TrafficSource source;
+    private final SharedState shared;
+    /** The other nodes. One that was reachable at any time during the drill must report. */
     private final Map<String, Confirmation> peers;
+
     private final PeerRecordings recordings;
     private final boolean inCluster;
     private volatile @Nullable DrillEnd end;
@@ -51,8 +56,9 @@ final class Measurement {
         this.drill = drill;
         this.recorder = recorder;
         this.source = source;
-        this.peers = shared.confirmations(List.of());
-        this.recordings = new PeerRecordings(shared.reports(), drill.id());
+        this.shared = shared;
+        this.peers = new TreeMap<>(shared.confirmations(List.of()));
+        this.recordings = new PeerRecordings(drill.id());
         this.inCluster = inCluster;
     }
 
@@ -83,7 +89,8 @@ final class Measurement {
     @Nullable
     DrillReport update(boolean last) {
         long age = recorder.ageMillis();
-        boolean news = recordings.receive(age) || last || recorder.stage() != sentStage;
+        boolean news =
+                recordings.receive(shared.reports().current(TOPIC), age) || last || recorder.stage() != sentStage;
         if (!news && age - builtMillis < REFRESH_MILLIS) {
             return null;
         }
@@ -92,6 +99,11 @@ final class Measurement {
         send(own, age);
         Long rollback = own.endMillis();
         long sinceEnd = rollback == null ? 0 : age - rollback;
+        if (rollback == null) {
+            shared.confirmations(List.of())
+                    .forEach((name, now) ->
+                            peers.merge(name, now, (before, same) -> now == Confirmation.UNREACHABLE ? before : now));
+        }
         if (settled && !news) {
             over = sinceEnd > LATE_NODE_MILLIS;
             return null;
@@ -109,7 +121,7 @@ final class Measurement {
     private void send(Recording own, long age) {
         boolean due = age < SLOW_AFTER_MILLIS || age - sentMillis >= SLOW_SEND_MILLIS;
         if (inCluster && (own.stage() != sentStage || (due && !own.finished()))) {
-            recordings.send(own, recorder::ageMillis);
+            shared.reports().publish(TOPIC, PeerRecordings.encode(own, recorder::ageMillis));
             sentMillis = age;
         }
         sentStage = own.stage();

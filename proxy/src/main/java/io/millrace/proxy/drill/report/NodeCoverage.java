@@ -15,7 +15,6 @@ import org.jspecify.annotations.NullMarked;
 final class NodeCoverage {
     private NodeCoverage() {}
 
-    /** {@code peers} are the other nodes as they stood at the start. */
     static List<NodeResult> of(Totals totals, Map<String, Confirmation> peers, boolean ended) {
         SortedMap<String, NodeResult> nodes = new TreeMap<>();
         peers.forEach((name, presence) -> nodes.put(name, absent(name, presence)));

@@ -17,15 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this node's recording of one drill to the other nodes, and collects theirs.
+ * Encodes this node's recording of one drill for the other nodes, and collects theirs.
  *
  * <p>A node's wall clock places its recording on the common time axis only if the ages in its messages bear that out.
  * Otherwise the ages alone do, which is exact but for the delay of the fastest message. Not thread-safe.
  */
 @NullMarked
 final class PeerRecordings {
-    static final int TOPIC = 6;
-
     private static final Logger LOG = LoggerFactory.getLogger(PeerRecordings.class);
     private static final int MAX_RECORDINGS = 256;
     /** The fastest of a node's messages is taken to arrive within this time. */
@@ -41,34 +39,26 @@ final class PeerRecordings {
     /** {@code lagMillis} is how much later than this node's the recording began, plus the delay of a message. */
     private record Received(Recording recording, long lagMillis) {}
 
-    private final NodeReports reports;
     private final String drill;
     private final Map<Source, Received> received = new LinkedHashMap<>();
     private final Map<String, Recording> latest = new HashMap<>();
     private Map<String, ByteBuffer> messages = Map.of();
 
-    PeerRecordings(NodeReports reports, String drill) {
-        this.reports = reports;
+    PeerRecordings(String drill) {
         this.drill = drill;
     }
 
-    void send(Recording own, LongSupplier ageMillis) {
-        Recording sent = own;
-        byte[] message = ReportJson.compress(new Message(ageMillis.getAsLong(), sent));
-        while (message.length > NodeReports.MAX_BYTES) {
-            int size = sent.timeline().samples().size();
-            if (size <= 2) {
-                return;
-            }
-            sent = sent.with(sent.timeline().thinned(size * 2 / 3, millis -> false));
-            message = ReportJson.compress(new Message(ageMillis.getAsLong(), sent));
-        }
-        reports.publish(TOPIC, message);
+    /** The message for the other nodes. A recording that would not fit loses samples. */
+    static byte[] encode(Recording own, LongSupplier ageMillis) {
+        byte[] message = ReportJson.compress(new Message(ageMillis.getAsLong(), own));
+        int size = own.timeline().samples().size();
+        return message.length <= NodeReports.MAX_BYTES || size <= 2
+                ? message
+                : encode(own.with(own.timeline().thinned(size * 2 / 3, millis -> false)), ageMillis);
     }
 
-    /** Takes the new messages. Returns whether a node has come, gone, rolled back or finished. */
-    boolean receive(long ownAgeMillis) {
-        Map<String, ByteBuffer> current = reports.current(TOPIC);
+    /** Takes the latest message of each reachable node. Returns whether a node has come, gone, rolled back or finished. */
+    boolean receive(Map<String, ByteBuffer> current, long ownAgeMillis) {
         boolean news = latest.keySet().retainAll(current.keySet());
         for (Map.Entry<String, ByteBuffer> entry : current.entrySet()) {
             if (!entry.getValue().equals(messages.get(entry.getKey()))) {

@@ -36,7 +36,7 @@ final class ReportBuilder {
     /**
      * Builds the report.
      *
-     * @param peers the other nodes, as they stood at the start
+     * @param peers the other nodes
      * @param complete whether to give the verdict
      * @param returning whether a node still watches the return of traffic
      */
