@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -49,6 +50,7 @@ final class ProgramLab implements AutoCloseable {
     private final int clientHost;
     private final NodeProcess clients;
     private final Map<Integer, NodeProcess> nodes = new HashMap<>();
+    private UnaryOperator<String> edit = UnaryOperator.identity();
     private int sessions;
 
     ProgramLab(int nodeCount) {
@@ -65,6 +67,11 @@ final class ProgramLab implements AutoCloseable {
         return lan().address(host);
     }
 
+    /** Changes the configuration of the nodes that start from now on. */
+    void editConfiguration(UnaryOperator<String> next) {
+        edit = next;
+    }
+
     /** Starts a node with one seed and a further key of {@code cluster}, and waits until it takes clients. */
     void start(int host, int seed, String classPath, String clusterKey) throws IOException {
         String name = "n" + host;
@@ -74,7 +81,8 @@ final class ProgramLab implements AutoCloseable {
                 .map(port -> address(clientHost) + ":" + port)
                 .collect(Collectors.joining(", "));
         Path file = cluster.file(name + ".yaml");
-        Files.writeString(file, CONFIGURATION.formatted(host, address(host), backends, address(seed), clusterKey));
+        Files.writeString(
+                file, edit.apply(CONFIGURATION.formatted(host, address(host), backends, address(seed), clusterKey)));
         Files.deleteIfExists(cluster.file(name + ".log"));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >&2", "sh", java));
@@ -94,6 +102,13 @@ final class ProgramLab implements AutoCloseable {
     void stop(int host) {
         ProcessHandle process = ProcessHandle.of(nodes.remove(host).pid()).orElseThrow();
         process.destroy();
+        assertThat(process.onExit()).succeedsWithin(Duration.ofSeconds(20));
+    }
+
+    /** Ends a node with SIGKILL. */
+    void kill(int host) {
+        ProcessHandle process = ProcessHandle.of(nodes.remove(host).pid()).orElseThrow();
+        process.destroyForcibly();
         assertThat(process.onExit()).succeedsWithin(Duration.ofSeconds(20));
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code docs/ADMIN.md} shows every path, in lines that can be copied; so are those of {@code docs/OPERATIONS.md}. */
 @ExtendWith(CleanState.class)
-@ExpectedLog({"POOL_EMPTY", "FAILOVER"})
+@ExpectedLog({"POOL_EMPTY", "FAILOVER", "drill test"})
 class AdminDocIT {
 
     private static final Pattern COMMAND = Pattern.compile("`((?:curl|bin/millrace ctl) .*?)`");
