@@ -1,8 +1,12 @@
 package io.millrace.proxy.bandwidth;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import static java.util.Objects.requireNonNull;
+
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -38,8 +42,13 @@ final class Shaper {
     private static final int MIN_TURN_BYTES_AT_HIGH_RATES = 8 * 1024;
     private static final int MAX_SAVED_BYTES = 16 * 1024;
 
-    private final Set<Flow> express = new LinkedHashSet<>();
-    private final Set<Flow> bulk = new LinkedHashSet<>();
+    /** Shared by all shapers, because a reload may move a flow to another one. */
+    private static final AtomicLong TURNS = new AtomicLong();
+    /** Least recently served first. The order of arrival would favour the worker that wakes up first. */
+    private static final Comparator<Flow> BY_LAST_TURN = Comparator.comparingLong(flow -> flow.lastTurn);
+
+    private final NavigableSet<Flow> express = new TreeSet<>(BY_LAST_TURN);
+    private final NavigableSet<Flow> bulk = new TreeSet<>(BY_LAST_TURN);
     private double bytesPerNano;
     private double tokens;
     /** Refills at half the rate: the part that datagrams may take although connections wait. */
@@ -57,6 +66,7 @@ final class Shaper {
 
     /** One direction of one connection. Its methods are called under the shaper's lock. */
     abstract static class Flow {
+        private long lastTurn = TURNS.incrementAndGet();
         private int wantedBytes;
         private double usedBytes = Double.NEGATIVE_INFINITY;
         private boolean hadTurn;
@@ -129,37 +139,33 @@ final class Shaper {
         long shortestTurn =
                 (long) Math.max(MIN_TURN_BYTES, Math.min(bytesIn(TICK_NANOS) / 2, MIN_TURN_BYTES_AT_HIGH_RATES));
         long equalShare = (long) (tokens / Math.max(1, waiting()));
+        int expressFlows = express.size();
+        int bulkFlows = bulk.size();
         while (tokens > 0 && waiting() > 0) {
-            int expressFlows = express.size();
-            int bulkFlows = bulk.size();
-            if (bulkFlows == 0 || (expressFlows > 0 && expressCredit >= 0)) {
-                int bytes = grant(removeFirst(express), Math.max(shortestTurn, equalShare), equalShare, nowNanos);
-                expressCredit = bulkFlows == 0 ? 0 : expressCredit - bytes;
+            if (bulk.isEmpty() || (!express.isEmpty() && expressCredit >= 0)) {
+                int bytes = grant(
+                        requireNonNull(express.pollFirst()), Math.max(shortestTurn, equalShare), equalShare, nowNanos);
+                expressCredit = bulk.isEmpty() ? 0 : expressCredit - bytes;
             } else {
                 // Deficit round robin: the size of a flow's reads must not decide its share.
-                Flow flow = removeFirst(bulk);
+                Flow flow = requireNonNull(bulk.pollFirst());
                 long turnBytes = equalShare >= shortestTurn ? equalShare : shortestTurn + flow.deficitBytes;
                 int bytes = grant(flow, turnBytes, equalShare, nowNanos);
                 flow.deficitBytes = Math.min(turnBytes - bytes, shortestTurn);
                 double eachBytes = (double) bytes / bulkFlows;
                 fairBytes += eachBytes;
                 // Express flows get half of the rate, or their equal shares if they are the majority.
-                expressCredit = expressFlows == 0 ? 0 : expressCredit + eachBytes * Math.max(bulkFlows, expressFlows);
+                expressCredit = express.isEmpty() ? 0 : expressCredit + eachBytes * Math.max(bulkFlows, expressFlows);
             }
         }
         ticking = waiting() > 0;
         return ticking;
     }
 
-    private static Flow removeFirst(Set<Flow> queue) {
-        Flow flow = queue.iterator().next();
-        queue.remove(flow);
-        return flow;
-    }
-
     private int grant(Flow flow, long turnBytes, long equalShare, long nowNanos) {
         int bytes = (int) Math.min(flow.wantedBytes, turnBytes);
         flow.usedBytes += bytes;
+        flow.lastTurn = TURNS.incrementAndGet();
         flow.hadTurn = true;
         flow.turnNanos = nowNanos;
         flow.turnLeftBytes = Math.max(0, equalShare - bytes);
