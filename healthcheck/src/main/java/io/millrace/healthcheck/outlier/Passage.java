@@ -29,6 +29,7 @@ public final class Passage {
     private long sentNanos;
     private int path;
     private boolean errorCounted;
+    private boolean excused;
 
     /** Something is on its way to the endpoint: a connect, or a request on a connection that was there. */
     public void begin(Traffic through, int stripeIndex, long nowNanos) {
@@ -40,6 +41,7 @@ public final class Passage {
         sentNanos = nowNanos;
         path = FailedPaths.ANY_PATH;
         errorCounted = false;
+        excused = false;
         stripe.add(Stripe.IN_FLIGHT, 1);
         if (stripe.read(Stripe.WAITING) == 0) {
             stripe.set(Stripe.WAITING_SINCE, nowNanos);
@@ -50,6 +52,11 @@ public final class Passage {
     /** From here on it is the endpoint that takes time, and no longer the connect or the rest of the request. */
     public void sent(long nowNanos) {
         sentNanos = nowNanos;
+    }
+
+    /** The network path has failed, so {@link #failed} will not count against the endpoint. */
+    public void excuse() {
+        excused = true;
     }
 
     /**
@@ -132,6 +139,10 @@ public final class Passage {
 
     /** The endpoint failed it: refused, reset, too late, or no answer that can be passed on. It is over. */
     public void failed(long nowNanos) {
+        if (excused) {
+            end();
+            return;
+        }
         if (state == State.ANSWERED && answer == Answer.OK) {
             stripe.add(Stripe.OK, -1);
         }

@@ -4,11 +4,13 @@ import io.millrace.gtm.model.TrafficConfig;
 import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.egress.PortBudget;
 import io.millrace.proxy.node.CookieSecrets;
 import io.millrace.proxy.node.TlsSetup;
 import io.millrace.proxy.tls.Loading;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,7 +47,8 @@ final class CheckCommand implements Callable<Integer> {
             ConfigFile.print(files.problems(), spec.commandLine().getErr());
             return ExitCode.MISUSED;
         }
-        files.warnings().forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
+        Stream.concat(files.warnings().stream(), PortBudget.warnings(config).stream())
+                .forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
         spec.commandLine().getOut().println(argument.file() + ": fine, " + summary(config));
         return explain.isRequested() ? explain(config) : ExitCode.FINE;
     }

@@ -77,6 +77,7 @@ public final class Link {
         return connects;
     }
 
+    /** Connects that failed or stalled here and then succeeded over another link. */
     public LongAdder connectFailures() {
         return connectFailures;
     }

@@ -2,9 +2,12 @@ package io.millrace.proxy.egress;
 
 import io.millrace.proxy.config.LinkConfig;
 import io.millrace.proxy.loop.Worker;
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class Links {
     private final List<Worker> workers;
     private volatile Map<String, Link> byName = Map.of();
+    private volatile Map<InetAddress, SourcePorts> portsBySource = Map.of();
+    private final AtomicLong firstTurn = new AtomicLong();
     private volatile LinkListener listener = (endpoint, link, reason) -> {};
 
     public Links(List<Worker> workers) {
@@ -28,6 +33,13 @@ public final class Links {
             link.configure(config);
             next.put(config.name(), link);
         }
+        Map<InetAddress, SourcePorts> knownPorts = portsBySource;
+        Map<InetAddress, SourcePorts> ports = new LinkedHashMap<>();
+        configs.stream()
+                .flatMap(config -> config.sources().stream())
+                .map(LinkConfig.Setting::value)
+                .forEach(source -> ports.putIfAbsent(source, knownPorts.getOrDefault(source, new SourcePorts(source))));
+        portsBySource = ports;
         byName = next;
     }
 
@@ -38,6 +50,25 @@ public final class Links {
 
     public @Nullable Link named(String name) {
         return byName.get(name);
+    }
+
+    /** The port use of each source address of {@code link}. */
+    public List<SourcePorts> ports(Link link) {
+        return link.config().sources().stream()
+                .map(source -> portsBySource.get(source.value()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    List<LinkPath.Source> sources(Link link, InetAddress destination) {
+        return link.bindings(destination).stream()
+                .map(binding -> new LinkPath.Source(
+                        binding, binding.source() == null ? null : portsBySource.get(binding.source())))
+                .toList();
+    }
+
+    long nextFirstTurn() {
+        return firstTurn.getAndIncrement();
     }
 
     public void listener(LinkListener next) {

@@ -16,6 +16,7 @@ import io.millrace.proxy.egress.Links;
 import io.millrace.proxy.health.LinkRates.Traffic;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.socket.EphemeralPorts;
 import io.millrace.proxy.upstream.Endpoint;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -49,6 +50,7 @@ public final class LinkHealth {
 
     // Owned by the health thread.
     private final LinkRates rates = new LinkRates();
+    private final PortAlarm portAlarm = new PortAlarm();
     private final Set<String> warned = new HashSet<>();
     private LinkMonitor.Overrides overrides = LinkMonitor.Overrides.NONE;
     private @Nullable ScheduledFuture<?> sampling;
@@ -62,6 +64,11 @@ public final class LinkHealth {
     public void attach(Links all) {
         registry = all;
         all.listener((endpoint, link, reason) -> suspect(endpoint, link));
+    }
+
+    /** The links that are watched; null before {@link #attach}. */
+    public @Nullable Links registry() {
+        return registry;
     }
 
     /** Hands the pools to the monitor, together with their links. */
@@ -173,6 +180,7 @@ public final class LinkHealth {
             sampling.cancel(false);
             sampling = null;
             warned.clear();
+            portAlarm.clear();
         }
     }
 
@@ -181,6 +189,12 @@ public final class LinkHealth {
         Map<String, Traffic> bytes = links.stream()
                 .collect(Collectors.toMap(Link::name, link -> new Traffic(link.sentBytes(), link.receivedBytes())));
         rates.add(bytes, nowNanos);
+        Links all = registry;
+        if (all != null) {
+            portAlarm
+                    .sample(all, EphemeralPorts.count(), nowNanos)
+                    .forEach(change -> monitor.journal().record(change, nowNanos));
+        }
         warned.retainAll(bytes.keySet());
         for (LinkStatus status : status()) {
             String name = status.link().name();
@@ -216,6 +230,7 @@ public final class LinkHealth {
                         .anyMatch(link -> link.warning() != null
                                 && event.pool()
                                         .equals(LinkMonitor.poolOf(link.link().name())));
+            case PORTS_LOW -> portAlarm.isOpen(event);
             default -> false;
         };
     }

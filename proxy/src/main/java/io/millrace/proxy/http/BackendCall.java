@@ -577,6 +577,17 @@ final class BackendCall {
         }
     }
 
+    /** As {@link #onEndpointDown}, but the endpoint stays a candidate, and is not blamed for whatever follows. */
+    void onLinkDown(boolean responseBegun) {
+        passage.excuse();
+        if (state == State.SENT && !responseBegun && repeatable() && repeats.tryMove()) {
+            passage.end();
+            leaveUpstream();
+            repeats.replay(null);
+            sendRest();
+        }
+    }
+
     /**
      * Leaves an endpoint that is {@code down}: the request moves to another one if it may, and fails otherwise.
      *

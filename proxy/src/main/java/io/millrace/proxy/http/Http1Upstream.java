@@ -1,6 +1,7 @@
 package io.millrace.proxy.http;
 
 import io.millrace.proxy.client.Client;
+import io.millrace.proxy.egress.LinkLease;
 import io.millrace.proxy.http.wire.BodyFraming;
 import io.millrace.proxy.http.wire.Head;
 import io.millrace.proxy.http.wire.Progress;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: its worker. Limits: what is read is handed on in the same turn, so nothing is held here but an incomplete
  * head, or a head that waits for the request's body together with up to {@value #READ_AHEAD_BYTES} bytes and one read.
  */
-final class Http1Upstream extends LoneUpstream implements UpstreamStream, SocketHandler, PrivateUpstream.Connection {
+final class Http1Upstream extends LoneUpstream
+        implements UpstreamStream, SocketHandler, PrivateUpstream.Connection, LinkLease.User {
 
     private static final Logger LOG = LoggerFactory.getLogger(Http1Upstream.class);
     /** The heap of a connection without its socket. */
@@ -90,6 +92,7 @@ final class Http1Upstream extends LoneUpstream implements UpstreamStream, Socket
     static Http1Upstream over(TcpSocket socket, Endpoint endpoint, HttpWorker http) {
         Http1Upstream upstream = new Http1Upstream(http, endpoint, socket);
         socket.handler(upstream);
+        LinkLease.watch(socket, upstream);
         socket.reading(true);
         return upstream;
     }
@@ -218,11 +221,16 @@ final class Http1Upstream extends LoneUpstream implements UpstreamStream, Socket
     }
 
     private void keep(Pool pool) {
-        if (endpoint.retired() || inputEnded || broken || !socket.open() || socket.outputEnded()) {
+        if (endpoint.retired()
+                || LinkLease.isDown(socket)
+                || inputEnded
+                || broken
+                || !socket.open()
+                || socket.outputEnded()) {
             close();
             return;
         }
-        if (ownership == null ? tryPool(pool) : ownership.tryKeep()) {
+        if (ownership == null ? endpoint.onCurrentLink(socket) && tryPool(pool) : ownership.tryKeep()) {
             resume();
             worker.setDeadline(idleEnd, keepAlive.idleNanos(pool.idleAgeNanos()));
         } else {
@@ -259,6 +267,22 @@ final class Http1Upstream extends LoneUpstream implements UpstreamStream, Socket
     }
 
     @Override
+    public void onLinkDown() {
+        if (exchange == null) {
+            closeIdle();
+        } else {
+            exchange.onLinkDown(answerBegun);
+        }
+    }
+
+    @Override
+    public void onLinkRetired() {
+        if (idle()) {
+            closeIdle();
+        }
+    }
+
+    @Override
     public void closeIdle() {
         leaveIdle();
         if (ownership != null) {
@@ -276,7 +300,7 @@ final class Http1Upstream extends LoneUpstream implements UpstreamStream, Socket
             held.release();
             held = null;
         }
-        socket.close();
+        LinkLease.close(socket);
     }
 
     @Override
@@ -536,6 +560,7 @@ final class Http1Upstream extends LoneUpstream implements UpstreamStream, Socket
 
     @Override
     public TcpSocket detach() {
+        LinkLease.watch(socket, null);
         worker.cancelDeadline(idleEnd);
         leaveExchange();
         return socket;

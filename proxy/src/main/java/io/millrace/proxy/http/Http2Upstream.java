@@ -1,6 +1,7 @@
 package io.millrace.proxy.http;
 
 import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.egress.LinkLease;
 import io.millrace.proxy.http.h2.ErrorCode;
 import io.millrace.proxy.http.h2.Flood;
 import io.millrace.proxy.http.h2.Http2Connection;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Spec: RFC 9113.
  */
-final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2Owner, PrivateUpstream.Connection {
+final class Http2Upstream extends SharedUpstream
+        implements MemoryHolder, Http2Owner, PrivateUpstream.Connection, LinkLease.User {
 
     /*
      *   GREETING ──SETTINGS──> SHARED ──GOAWAY, retired, endpoint down, silent──> FINISHING ──last stream over──> closed
@@ -65,13 +67,16 @@ final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2O
      */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Who waits for the endpoint's SETTINGS: one of the two follows, unless {@link #abandonGreeting} does. */
+    /** Who waits for the endpoint's SETTINGS: one of these follows, unless {@link #abandonGreeting} does. */
     interface Greeted {
         /** They have come. */
         void onGreeted();
 
         /** The connection has ended without them. */
         void onGreetingFailed();
+
+        /** The connection is closed because its link is dead. The endpoint is not to blame. */
+        void onGreetingLinkDown();
     }
 
     private final HttpWorker http;
@@ -137,6 +142,7 @@ final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2O
     static Http2Upstream over(
             TcpSocket socket, Endpoint endpoint, HttpWorker http, Pool pool, int maxStreams, Greeted openingOrNull) {
         Http2Upstream upstream = new Http2Upstream(http, endpoint, socket, pool, maxStreams, openingOrNull);
+        LinkLease.watch(socket, upstream);
         upstream.connection.begin();
         upstream.connection.flush();
         socket.reading(true);
@@ -225,10 +231,13 @@ final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2O
                 && !spared();
     }
 
-    /** Its clients have given up so many requests that the endpoint might end it, and with it those that are under way. */
+    /**
+     * Its clients have given up so many requests that the endpoint might end it, and with it those that are under way; or new
+     * traffic should take another link.
+     */
     @Override
     protected boolean spared() {
-        return connection.resetMany();
+        return connection.resetMany() || (shared() && !endpoint.onCurrentLink(socket));
     }
 
     @Override
@@ -305,7 +314,12 @@ final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2O
                 && worker.idleUpstreams().tryTake()) {
             idle = true;
             worker.setDeadline(idleEnd, idleAgeNanos);
-        } else if (ownership != null && !askedToEnd && roomy() && !endpoint.retired() && ownership.tryKeep()) {
+        } else if (ownership != null
+                && !LinkLease.isDown(socket)
+                && !askedToEnd
+                && roomy()
+                && !endpoint.retired()
+                && ownership.tryKeep()) {
             worker.setDeadline(idleEnd, idleAgeNanos);
         } else {
             worker.execute(this::closeIfUnused);
@@ -339,7 +353,7 @@ final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2O
             leaveIdle();
             connection.goAway(ErrorCode.NO_ERROR);
             connection.flush();
-            socket.close();
+            LinkLease.close(socket);
         }
     }
 
@@ -360,6 +374,27 @@ final class Http2Upstream extends SharedUpstream implements MemoryHolder, Http2O
             stream.onEndpointDown();
         }
         closeIfUnused();
+    }
+
+    @Override
+    public void onLinkDown() {
+        Greeted waiting = opening;
+        if (waiting != null) {
+            abandonGreeting();
+            waiting.onGreetingLinkDown();
+            return;
+        }
+        leaveShared();
+        List.copyOf(carrying).forEach(Http2UpstreamStream::onLinkDown);
+        closeIfUnused();
+    }
+
+    @Override
+    public void onLinkRetired() {
+        if (shared()) {
+            leaveShared();
+            closeIfUnused();
+        }
     }
 
     /** Nobody waits for the endpoint's SETTINGS any more. */

@@ -435,6 +435,12 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         }
     }
 
+    void onLinkDown() {
+        if (exchange != null) {
+            exchange.onLinkDown(answerBegun);
+        }
+    }
+
     /** The answer is complete. If the request is not on its way as a whole, its rest is not wanted any more. */
     @Override
     public void release(Pool pool) {

@@ -112,7 +112,7 @@ final class Repeats implements Load.Waiter {
         return holdsReplay || pool.load(worker).mayWait();
     }
 
-    /** Searches anew, at once or when the budget has room. */
+    /** Searches anew, at once or when the budget has room. {@code left} is as for {@link Search#leave}. */
     void replay(Endpoint left) {
         search.leave(left);
         if (holdsReplay || pool.load(worker).tryReplay()) {

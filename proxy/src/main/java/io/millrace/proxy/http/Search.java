@@ -168,10 +168,15 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     /**
      * Leaves {@code endpoint} for another one; it gets a second chance when there is no other. A client that is bound to it stays at
      * first: what was lost may be no more than a connection that had been idle for too long.
+     *
+     * @param endpoint null if only the link has failed, so that the same endpoint may be picked again
      */
     void leave(Endpoint endpoint) {
         if (slot != null) {
             slot.release();
+        }
+        if (endpoint == null) {
+            return;
         }
         if (!stayed && bond.outcomeOrNull() == AffinityOutcome.KEPT) {
             stayed = true;
@@ -593,6 +598,13 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     @Override
     public void onGreetingFailed() {
         failGreeting(ConnectFailure.NOT_HTTP2);
+    }
+
+    @Override
+    public void onGreetingLinkDown() {
+        Endpoint endpoint = greeting.endpoint();
+        greeting = null;
+        connect(endpoint, worker.nowNanos(), true);
     }
 
     private void failGreeting(ConnectFailure failure) {

@@ -35,6 +35,7 @@ final class SharedOpening extends Deadline
     private Connecting connecting;
     private Http2Upstream greeting;
     private long startedNanos;
+    private int bufferBytes;
 
     /** @param shared where the connection is to stand */
     SharedOpening(HttpWorker http, Pool pool, Endpoint endpoint, SharedUpstreams shared) {
@@ -46,8 +47,13 @@ final class SharedOpening extends Deadline
     }
 
     void start(int bufferBytes) {
-        startedNanos = worker.nowNanos();
+        this.bufferBytes = bufferBytes;
         shared.openingBegun(this);
+        connect();
+    }
+
+    private void connect() {
+        startedNanos = worker.nowNanos();
         connecting = new Connecting(worker, endpoint, this);
         connecting.start(bufferBytes, timeoutNanos(), Prelude.ofHttp(null, pool.tlsOrNull()));
     }
@@ -88,6 +94,13 @@ final class SharedOpening extends Deadline
     public void onGreetingFailed() {
         worker.cancelDeadline(this);
         fail(ConnectFailure.NOT_HTTP2);
+    }
+
+    @Override
+    public void onGreetingLinkDown() {
+        worker.cancelDeadline(this);
+        greeting = null;
+        connect();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.egress.EndpointLinks;
 import io.millrace.proxy.egress.LinkPreflight;
 import io.millrace.proxy.egress.Links;
+import io.millrace.proxy.egress.PortBudget;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.pool.Pool;
 import io.millrace.proxy.pool.Pools;
@@ -15,13 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The links of a node. Preparing checks that this machine can use them; {@link #attach} gives them to the endpoints. */
 @NullMarked
 final class NodeLinks implements NodePart<Links> {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLinks.class);
+
+    private final List<Worker> workers;
     private final Links links;
 
     NodeLinks(List<Worker> workers) {
+        this.workers = workers;
         links = new Links(workers);
     }
 
@@ -35,7 +42,8 @@ final class NodeLinks implements NodePart<Links> {
         if (!problems.isEmpty()) {
             throw new NodeReloadException(problems);
         }
-        return new Prepared<>(links, () -> {}, () -> {});
+        return new Prepared<>(
+                links, () -> PortBudget.warnings(next).forEach(warning -> LOG.warn("{}", warning)), () -> {});
     }
 
     /** Applies a prepared configuration. Call it before health checks or workers see {@code pools}. */
@@ -45,19 +53,26 @@ final class NodeLinks implements NodePart<Links> {
             Map<String, ViaConfig> viaByZone =
                     pool.config().zones().stream().collect(Collectors.toMap(ZoneConfig::name, ZoneConfig::via));
             for (Endpoint endpoint : pool.endpoints()) {
-                attach(endpoint, viaByZone.getOrDefault(endpoint.identity().zone(), ViaConfig.NONE));
+                attach(
+                        pool,
+                        endpoint,
+                        viaByZone.getOrDefault(endpoint.identity().zone(), ViaConfig.NONE));
             }
         }
     }
 
-    private void attach(Endpoint endpoint, ViaConfig via) {
+    private void attach(Pool pool, Endpoint endpoint, ViaConfig via) {
         EndpointLinks known = endpoint.linksOrNull();
         if (known == null && via.isEmpty()) {
             return;
         }
         EndpointLinks next = known == null ? new EndpointLinks(links, endpoint.address()) : known;
+        next.closeOnDown(pool.config().connections().closeOnDown());
         next.configure(via);
         endpoint.links(via.isEmpty() ? null : next);
+        if (known == null && endpoint.connections().sum() > 0) {
+            workers.forEach(worker -> worker.execute(() -> endpoint.closeIdle(worker)));
+        }
     }
 
     @Override

@@ -95,6 +95,7 @@ final class NodeMeters {
         if (gtmOrNull != null) {
             wanted.putAll(GtmMetrics.of(gtmOrNull));
         }
+        wanted.putAll(EgressMetrics.of(Objects.requireNonNull(decided.links().registry())));
         metersOf.entrySet().removeIf(entry -> {
             boolean gone = !wanted.containsKey(entry.getKey());
             if (gone) {

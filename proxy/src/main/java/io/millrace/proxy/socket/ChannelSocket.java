@@ -70,7 +70,13 @@ final class ChannelSocket extends TcpSocket {
      *
      * @return the socket, or null when it could not be opened, which has been told already
      */
-    static ChannelSocket connect(Worker worker, InetSocketAddress address, int bufferBytes, ConnectListener listener) {
+    static ChannelSocket connect(
+            Worker worker,
+            InetSocketAddress address,
+            int bufferBytes,
+            SocketBinding binding,
+            SocketAccount account,
+            ConnectListener listener) {
         ChannelSocket socket;
         try {
             socket = new ChannelSocket(worker, worker.transport().newSocketChannel());
@@ -79,6 +85,16 @@ final class ChannelSocket extends TcpSocket {
             return null;
         }
         socket.bound(bufferBytes);
+        socket.account(account);
+        try {
+            if (binding != null) {
+                binding.apply(socket.channel);
+            }
+        } catch (IOException e) {
+            socket.close();
+            listener.onConnectFailed(e);
+            return null;
+        }
         socket.connect(address, listener);
         return socket;
     }
@@ -217,6 +233,7 @@ final class ChannelSocket extends TcpSocket {
 
     /** Ownership: takes {@code buffer}. */
     private void queue(ByteBuf buffer) {
+        countSent(buffer.readableBytes());
         Channel.Unsafe unsafe = channel.unsafe();
         boolean nested = inOwnCall;
         inOwnCall = true;
@@ -304,6 +321,7 @@ final class ChannelSocket extends TcpSocket {
             return;
         }
         closed = true;
+        releaseAccount();
         if (channel.isRegistered()) {
             channel.close();
         } else {
@@ -384,6 +402,7 @@ final class ChannelSocket extends TcpSocket {
             try {
                 if (!inputDone && open()) {
                     worker.memory().noteRead(in.readableBytes());
+                    countReceived(in.readableBytes());
                     handler().onData(in);
                 }
             } finally {

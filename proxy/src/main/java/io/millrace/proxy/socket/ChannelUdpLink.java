@@ -46,12 +46,21 @@ final class ChannelUdpLink extends UdpLink {
         this.receiving = receiving;
     }
 
-    static ChannelUdpLink connect(Worker worker, InetSocketAddress peer, UdpLinkHandler handler) throws IOException {
+    static ChannelUdpLink connect(Worker worker, InetSocketAddress peer, SocketBinding binding, UdpLinkHandler handler)
+            throws IOException {
         DatagramChannel channel;
         try {
             channel = worker.transport().newDatagramChannel(family(peer));
         } catch (ChannelException e) {
             throw new IOException(e);
+        }
+        try {
+            if (binding != null) {
+                binding.apply(channel);
+            }
+        } catch (IOException e) {
+            channel.unsafe().closeForcibly();
+            throw e;
         }
         channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(ChannelUdpPort.LONGEST_BYTES));
         channel.config().setWriteBufferWaterMark(WAITING_BYTES);

@@ -5,12 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The range of ports that the kernel gives to sockets which connect. Threading: any. */
-final class EphemeralPorts {
+public final class EphemeralPorts {
 
     private static final Path RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
     private static final int[] BOUNDS = read();
 
     private EphemeralPorts() {}
+
+    /** The size of the range now; an administrator may change it at any time. */
+    public static int count() {
+        int[] bounds = read();
+        return bounds[1] - bounds[0] + 1;
+    }
 
     static boolean contain(int port) {
         return port >= BOUNDS[0] && port <= BOUNDS[1];

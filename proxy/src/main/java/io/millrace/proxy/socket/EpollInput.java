@@ -139,6 +139,7 @@ final class EpollInput {
             if (got > 0) {
                 told = true;
                 share.worker.memory().noteRead(got);
+                socket.countReceived(got);
                 socket.handler().onData(share.in);
             }
         }
@@ -293,6 +294,7 @@ final class EpollInput {
 
     /** Where the splice is over, the turn ends only after a read, which shows whether more follows. */
     void tellSpliced(long bytes) {
+        socket.countReceived(bytes);
         if (!socket.healthy()) {
             return;
         }

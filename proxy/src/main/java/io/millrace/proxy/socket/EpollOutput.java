@@ -87,6 +87,10 @@ final class EpollOutput {
         return descriptor().sendBeforeEnd(share.vector);
     }
 
+    void countSpliced(long bytes) {
+        socket.countSent(bytes);
+    }
+
     /** To be called before a send: sees to it that no small one waits until the peer has confirmed those before (TCP_NODELAY). */
     void noteSend() throws IOException {
         if (sends < SENDS_AT_ONCE && ++sends == SENDS_AT_ONCE) {

@@ -88,7 +88,13 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     }
 
     /** As {@link Sockets#connect}. */
-    static TcpSocket connect(Worker worker, InetSocketAddress address, int bufferBytes, ConnectListener listener) {
+    static TcpSocket connect(
+            Worker worker,
+            InetSocketAddress address,
+            int bufferBytes,
+            SocketBinding binding,
+            SocketAccount account,
+            ConnectListener listener) {
         EpollSocket socket;
         try {
             EpollShare share = EpollShare.of(worker);
@@ -98,14 +104,18 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
             return null;
         }
         socket.bound(bufferBytes);
-        socket.connect(address, listener);
+        socket.account(account);
+        socket.connect(address, binding, listener);
         return socket;
     }
 
-    private void connect(InetSocketAddress address, ConnectListener listener) {
+    private void connect(InetSocketAddress address, SocketBinding binding, ConnectListener listener) {
         remote = address;
         connecting = listener;
         try {
+            if (binding != null) {
+                binding.apply(descriptor.calls());
+            }
             descriptor.calls().connect(address);
             register(INPUT_AND_ROOM);
         } catch (IOException e) {
@@ -327,11 +337,13 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
 
     @Override
     public void write(ByteBuf source, int bytes) {
+        countSent(bytes);
         output.write(source, bytes);
     }
 
     @Override
     public void write(ByteBuf head, ByteBuf source, int bytes) {
+        countSent(head.readableBytes() + bytes);
         output.write(head, source, bytes);
     }
 

@@ -49,7 +49,8 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
         this.handler = handler;
     }
 
-    static EpollUdpLink connect(EpollShare share, InetSocketAddress peer, UdpLinkHandler handler) throws IOException {
+    static EpollUdpLink connect(EpollShare share, InetSocketAddress peer, SocketBinding binding, UdpLinkHandler handler)
+            throws IOException {
         EpollUdpLink link;
         try {
             boolean ipv6 = peer.getAddress() instanceof Inet6Address;
@@ -58,6 +59,9 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
             throw new IOException(e);
         }
         try {
+            if (binding != null) {
+                binding.apply(link.descriptor.calls());
+            }
             link.descriptor.calls().connect(peer);
             link.registration = share.register(link);
             link.registration.submit(INPUT);

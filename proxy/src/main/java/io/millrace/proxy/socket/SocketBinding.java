@@ -1,6 +1,7 @@
 package io.millrace.proxy.socket;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.unix.Socket;
@@ -34,6 +35,15 @@ public record SocketBinding(
     private static final int SO_BINDTODEVICE = 25;
     private static final int SO_MARK = 36;
 
+    /** The socket did not take the binding, for example because the address or interface is gone. */
+    public static final class Rejected extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Rejected(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     /** Applies this to a channel of any transport, registered or not. The channel then connects without a local address. */
     public void apply(Channel channel) throws IOException {
         if (channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket) {
@@ -44,9 +54,13 @@ public record SocketBinding(
     }
 
     public void apply(Socket socket) throws IOException {
-        setOptions(socket);
-        if (source != null) {
-            socket.bind(new InetSocketAddress(source, 0));
+        try {
+            setOptions(socket);
+            if (source != null) {
+                socket.bind(new InetSocketAddress(source, 0));
+            }
+        } catch (IOException e) {
+            throw new Rejected(e);
         }
     }
 
@@ -65,21 +79,30 @@ public record SocketBinding(
         } else if (device != null || mark != 0) {
             throw new IOException("needs Linux, Netty's native library and the Java options of bin/millrace");
         }
-        if (source != null) {
-            channel.bind(new InetSocketAddress(source, 0));
+        try {
+            if (source != null) {
+                channel.bind(new InetSocketAddress(source, 0));
+            }
+        } catch (IOException e) {
+            throw new Rejected(e);
         }
     }
 
+    /** Netty reports a refused option with an unchecked exception. */
     private void setOptions(Socket socket) throws IOException {
-        if (mark != 0) {
-            socket.setIntOpt(LEVEL_SOCKET, SO_MARK, mark);
-        }
-        if (device != null) {
-            socket.setRawOpt(
-                    LEVEL_SOCKET, SO_BINDTODEVICE, ByteBuffer.wrap(device.getBytes(StandardCharsets.US_ASCII)));
-        }
-        if (source != null) {
-            socket.setIntOpt(LEVEL_IP, IP_BIND_ADDRESS_NO_PORT, 1);
+        try {
+            if (mark != 0) {
+                socket.setIntOpt(LEVEL_SOCKET, SO_MARK, mark);
+            }
+            if (device != null) {
+                ByteBuffer name = ByteBuffer.wrap(device.getBytes(StandardCharsets.US_ASCII));
+                socket.setRawOpt(LEVEL_SOCKET, SO_BINDTODEVICE, name);
+            }
+            if (source != null) {
+                socket.setIntOpt(LEVEL_IP, IP_BIND_ADDRESS_NO_PORT, 1);
+            }
+        } catch (ChannelException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

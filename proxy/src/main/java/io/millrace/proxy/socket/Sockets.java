@@ -26,11 +26,22 @@ public final class Sockets {
      */
     public static TcpSocket connect(
             Worker worker, InetSocketAddress address, int bufferBytes, ConnectListener listener) {
+        return connect(worker, address, bufferBytes, null, null, listener);
+    }
+
+    /** The same over a link. A null {@code binding} leaves the route to the kernel, and a null {@code account} counts nothing. */
+    public static TcpSocket connect(
+            Worker worker,
+            InetSocketAddress address,
+            int bufferBytes,
+            SocketBinding binding,
+            SocketAccount account,
+            ConnectListener listener) {
         worker.memory().noteGrowth(CONNECTION_BYTES);
         if (worker.transport() == Transport.EPOLL) {
-            return EpollSocket.connect(worker, address, bufferBytes, listener);
+            return EpollSocket.connect(worker, address, bufferBytes, binding, account, listener);
         }
-        return ChannelSocket.connect(worker, address, bufferBytes, listener);
+        return ChannelSocket.connect(worker, address, bufferBytes, binding, account, listener);
     }
 
     /**
@@ -71,9 +82,15 @@ public final class Sockets {
 
     /** A link to {@code peer}. Threading: the worker. Errors: {@link IOException} when it cannot be opened. */
     public static UdpLink connectUdp(Worker worker, InetSocketAddress peer, UdpLinkHandler handler) throws IOException {
+        return connectUdp(worker, peer, null, handler);
+    }
+
+    /** The same with a source address, interface or mark; null for none. */
+    public static UdpLink connectUdp(
+            Worker worker, InetSocketAddress peer, SocketBinding binding, UdpLinkHandler handler) throws IOException {
         return worker.transport() == Transport.EPOLL
-                ? EpollUdpLink.connect(EpollShare.of(worker), peer, handler)
-                : ChannelUdpLink.connect(worker, peer, handler);
+                ? EpollUdpLink.connect(EpollShare.of(worker), peer, binding, handler)
+                : ChannelUdpLink.connect(worker, peer, binding, handler);
     }
 
     /** The memory of one link of {@code worker}. Netty's io_uring channel has hundreds of message headers and a receive buffer. */
@@ -88,6 +105,11 @@ public final class Sockets {
     /** What a failure to connect a link says of the peer, as {@link UdpLinkHandler#onUnreachable} does; null where it says nothing. */
     public static String unreachablePhraseOrNull(IOException cause) {
         return Unreachable.phraseOrNull(cause);
+    }
+
+    /** Whether a phrase of {@link UdpLinkHandler#onUnreachable} means that the peer's machine was reached. */
+    public static boolean isRefusal(String phrase) {
+        return Unreachable.REFUSED.equals(phrase);
     }
 
     /** Whether a failure that a {@link SocketHandler} is told is the program's own, and not the network's. */

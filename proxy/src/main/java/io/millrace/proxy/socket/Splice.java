@@ -84,7 +84,9 @@ final class Splice {
     private boolean push() {
         try {
             sink.noteSend();
-            left -= pipe.drain(sink.descriptor());
+            long sent = pipe.drain(sink.descriptor());
+            left -= sent;
+            sink.countSpliced(sent);
             return true;
         } catch (IOException e) {
             sink.breakOff(e);

@@ -30,6 +30,9 @@ public abstract class TcpSocket {
     /** Null unless bytes waited to be sent when it was last measured. */
     private SendProgress sendProgress;
 
+    /** Null unless this is a backend socket over a link. */
+    private SocketAccount account;
+
     /** Who is told of events from now on. To be set before {@link #begin}, and exchangeable at any time later. */
     public final void handler(SocketHandler next) {
         handler = next;
@@ -49,6 +52,34 @@ public abstract class TcpSocket {
     final void countNoMore() {
         if (countedAmong != null) {
             countedAmong.decrement();
+        }
+        releaseAccount();
+    }
+
+    /** Null unless this is a backend socket over a link. */
+    public SocketAccount account() {
+        return account;
+    }
+
+    final void account(SocketAccount opened) {
+        account = opened;
+    }
+
+    final void releaseAccount() {
+        if (account != null) {
+            account.release();
+        }
+    }
+
+    final void countSent(long bytes) {
+        if (account != null) {
+            account.bytes().addSent(bytes);
+        }
+    }
+
+    final void countReceived(long bytes) {
+        if (account != null) {
+            account.bytes().addReceived(bytes);
         }
     }
 

@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
  */
 public abstract class UdpLink {
 
-    UdpLink() {}
+    protected UdpLink() {}
 
     /**
      * Sends one datagram, or drops it: nothing is kept for later where the kernel has no room, or refuses, nor where the link is closed.

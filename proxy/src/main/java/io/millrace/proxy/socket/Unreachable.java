@@ -6,7 +6,7 @@ import java.net.ConnectException;
 /** Which failures of a socket for datagrams concern its peer: an ICMP message, or no route or source address. */
 final class Unreachable {
 
-    private static final String REFUSED = "refused";
+    static final String REFUSED = "refused";
     private static final String NO_WAY = "without a way to it";
 
     private Unreachable() {}
@@ -15,7 +15,7 @@ final class Unreachable {
     static String phraseOrNull(Throwable cause) {
         return switch (Errno.of(cause)) {
             case ECONNREFUSED -> REFUSED;
-            case EHOSTUNREACH, ENETUNREACH, EADDRNOTAVAIL, EAFNOSUPPORT -> NO_WAY;
+            case EHOSTUNREACH, ENETUNREACH, ENETDOWN, ENODEV, EADDRNOTAVAIL, EAFNOSUPPORT -> NO_WAY;
             default -> cause instanceof ConnectException && !Errno.isShortage(cause) ? NO_WAY : null;
         };
     }

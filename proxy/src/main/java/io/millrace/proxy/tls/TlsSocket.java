@@ -4,6 +4,7 @@ import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.loop.Deadline;
 import io.millrace.proxy.loop.Footprint;
 import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.socket.SocketAccount;
 import io.millrace.proxy.socket.SocketHandler;
 import io.millrace.proxy.socket.Sockets;
 import io.millrace.proxy.socket.TcpCounts;
@@ -315,6 +316,11 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     /** Whether it is open, and no failure was told. */
     boolean healthy() {
         return phase == Phase.OPEN && !failed;
+    }
+
+    @Override
+    public SocketAccount account() {
+        return lower.account();
     }
 
     TcpSocket lower() {

@@ -1,6 +1,9 @@
 package io.millrace.proxy.upstream;
 
 import io.millrace.healthcheck.errno.Errno;
+import io.millrace.proxy.egress.EndpointLinks;
+import io.millrace.proxy.egress.LinkConnector;
+import io.millrace.proxy.egress.LinkLease;
 import io.millrace.proxy.loop.Deadline;
 import io.millrace.proxy.loop.Footprint;
 import io.millrace.proxy.loop.LogBudget;
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the worker's loop. The outcome is told to the {@link Listener}, possibly before {@link #start} returns, and
  * a failure to the endpoint. Whether a connection alone is a sign of life depends on what it is for, so the listener says it.
  */
-public final class Connecting extends Deadline implements ConnectListener, HandshakeListener {
+public final class Connecting extends Deadline implements ConnectListener, HandshakeListener, LinkLease.User {
 
     /** Who waits for the connection. */
     public interface Listener {
@@ -54,6 +57,10 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private Listener listener;
     private TcpSocket socket;
     private Prelude prelude;
+
+    /** Null unless the endpoint has links. */
+    private LinkConnector overLinks;
+
     private long startedNanos;
     private int bufferBytes;
 
@@ -82,11 +89,42 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         worker.setDeadline(this, timeoutNanos);
         this.bufferBytes = bufferBytes;
         starting = true;
+        EndpointLinks links = endpoint.linksOrNull();
+        if (links != null) {
+            connectOver(links, timeoutNanos);
+            starting = false;
+            return;
+        }
         TcpSocket opened = Sockets.connect(worker, endpoint.address(), bufferBytes, this);
         starting = false;
         // An immediate refusal has started the fallback within that call.
         if (!atFallback) {
             socket = opened;
+        }
+    }
+
+    private void connectOver(EndpointLinks links, long timeoutNanos) {
+        overLinks = new LinkConnector(worker, links, bufferBytes, timeoutNanos, this);
+        overLinks.start();
+    }
+
+    /** The link has died during the TLS handshake, which starts again over another one. */
+    @Override
+    public void onLinkDown() {
+        EndpointLinks links = endpoint.linksOrNull();
+        if (links != null && listener != null) {
+            socket.reset();
+            socket = null;
+            connectOver(links, overLinks.timeoutNanos());
+        }
+    }
+
+    private void closeSockets() {
+        if (overLinks != null) {
+            overLinks.cancel();
+        }
+        if (socket != null) {
+            socket.close();
         }
     }
 
@@ -101,9 +139,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     public void cancel() {
         listener = null;
         worker.cancelDeadline(this);
-        if (socket != null) {
-            socket.close();
-        }
+        closeSockets();
     }
 
     @Override
@@ -139,6 +175,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
             return;
         }
         socket = secured;
+        LinkLease.watch(connected, this);
         secured.startHandshake();
     }
 
@@ -148,6 +185,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
 
     @Override
     public void onHandshake(TlsSocket secured) {
+        LinkLease.watch(secured, null);
         finish(secured);
     }
 
@@ -182,7 +220,10 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     public void onConnectFailed(Throwable cause) {
         // The fallback may be of an address family that this host lacks; the first refusal is the cause then too.
         ConnectFailure failure = atFallback ? ConnectFailure.REFUSED : ConnectFailure.of(cause);
-        if (failure == ConnectFailure.REFUSED && !atFallback && endpoint.fallbackOrNull() != null) {
+        if (failure == ConnectFailure.REFUSED
+                && !atFallback
+                && overLinks == null
+                && endpoint.fallbackOrNull() != null) {
             connectToFallback();
             return;
         }
@@ -239,9 +280,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         }
         Listener told = listener;
         listener = null;
-        if (socket != null) {
-            socket.close();
-        }
+        closeSockets();
         told.onConnectFailed(endpoint, failure);
     }
 }

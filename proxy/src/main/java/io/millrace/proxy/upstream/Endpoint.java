@@ -9,9 +9,12 @@ import io.millrace.proxy.config.PoolTlsConfig;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.egress.EndpointLinks;
+import io.millrace.proxy.egress.LinkLease;
+import io.millrace.proxy.egress.LinkedUdpSocket;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.socket.FallbackUdpLink;
 import io.millrace.proxy.socket.Sockets;
+import io.millrace.proxy.socket.TcpSocket;
 import io.millrace.proxy.socket.UdpLink;
 import io.millrace.proxy.socket.UdpLinkHandler;
 import io.millrace.proxy.tally.Tally;
@@ -145,6 +148,12 @@ public final class Endpoint {
         links = next;
     }
 
+    /** Whether a connection to it still takes the route that new traffic should take. Threading: the socket's worker. */
+    public boolean onCurrentLink(TcpSocket socket) {
+        LinkLease lease = LinkLease.of(socket);
+        return lease == null ? links == null : lease.reusable();
+    }
+
     /** Where a connection goes when {@link #address} refuses it; null for all endpoints but {@code localhost}. */
     InetSocketAddress fallbackOrNull() {
         return fallback == null ? null : fallback.fallback();
@@ -152,6 +161,10 @@ public final class Endpoint {
 
     /** Opens a UDP link to the endpoint, as {@link Sockets#connectUdp} does. */
     public UdpLink connectUdp(Worker worker, UdpLinkHandler handler) throws IOException {
+        EndpointLinks via = links;
+        if (via != null) {
+            return LinkedUdpSocket.connect(worker, via, handler);
+        }
         return fallback == null
                 ? Sockets.connectUdp(worker, address(), handler)
                 : FallbackUdpLink.connect(worker, fallback, handler);

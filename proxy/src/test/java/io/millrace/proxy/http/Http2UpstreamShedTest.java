@@ -29,6 +29,11 @@ class Http2UpstreamShedTest implements Http2Upstream.Greeted {
         outcomes.add("endpoint failed");
     }
 
+    @Override
+    public void onGreetingLinkDown() {
+        outcomes.add("link down");
+    }
+
     @Test
     void aMemoryShortageIsNoConnectFailure() {
         String text = Setup.http(List.of(), List.of("upstream-protocol: h2"), "127.0.0.1:80");

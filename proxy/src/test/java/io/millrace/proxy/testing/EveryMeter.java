@@ -45,6 +45,7 @@ public final class EveryMeter implements AutoCloseable {
                       client-auth: { mode: optional, ca: %1$s/a.pem, crl: %1$s/a.crl }
                   - { name: db, bind: "127.0.0.1:0", protocol: tcp, pool: app }
                   - { name: dns, bind: "127.0.0.1:0", protocol: udp, pool: app, bandwidth-group: public }
+                links: [ { name: line, source: 127.0.0.1, bandwidth: 1Gbit } ]
                 bandwidth-groups: [ { name: public, rate: 1Gbit } ]
                 pools:
                   - name: app
