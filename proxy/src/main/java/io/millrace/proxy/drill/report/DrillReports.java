@@ -54,6 +54,8 @@ public final class DrillReports implements DrillListener {
     private final Map<Verdict, LongAdder> verdicts = new EnumMap<>(Verdict.class);
     private final Map<String, ByteBuffer> adopted = new HashMap<>();
     private volatile @Nullable Measurement current;
+    /** The drill whose report was last taken from a peer. This node's own does not replace it. */
+    private volatile String adoptedId = "";
 
     // These belong to the report thread.
     private @Nullable DrillReport saved;
@@ -151,7 +153,7 @@ public final class DrillReports implements DrillListener {
     }
 
     private void keep(@Nullable DrillReport report) {
-        if (report == null) {
+        if (report == null || report.id().equals(adoptedId)) {
             return;
         }
         DrillReport before = saved != null && saved.id().equals(report.id()) ? saved : null;
@@ -174,7 +176,9 @@ public final class DrillReports implements DrillListener {
     }
 
     private void share(DrillReport report) {
-        if (inCluster && report.complete()) {
+        Measurement measuring = current;
+        boolean resumed = measuring != null && measuring.recorder().resumed();
+        if (inCluster && report.complete() && !resumed) {
             byte[] message = ReportJson.compress(report);
             if (message.length <= NodeReports.MAX_BYTES) {
                 shared.reports().publish(REPORT_TOPIC, message);
@@ -205,7 +209,9 @@ public final class DrillReports implements DrillListener {
         boolean better = known == null
                 ? store.all().stream().allMatch(other -> other.startedAt().isBefore(report.startedAt()))
                 : known.end() == null || known.returning();
-        if (!own && better) {
+        // The peers still have what this node measured before it restarted.
+        if (own ? measuring != null && measuring.recorder().resumed() : better) {
+            adoptedId = report.id();
             store.put(report);
             later(reporter, 0, () -> store.save(report));
         }

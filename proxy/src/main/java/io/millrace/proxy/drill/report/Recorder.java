@@ -166,6 +166,10 @@ final class Recorder {
         return Recording.Stage.of(endMillis, finished);
     }
 
+    boolean resumed() {
+        return resumed;
+    }
+
     /** The time since the drill started on this node. */
     long ageMillis() {
         return TimeUnit.NANOSECONDS.toMillis(NanoClock.now() - startNanos);
