@@ -67,6 +67,9 @@ public record Transition(
         /** A GeoIP file of the traffic manager changed and cannot be read. */
         GEOIP_FAILED(true),
         GEOIP_RELOADED(false),
+        /** The rest would not carry the peak demand after one loss. */
+        CAPACITY_SHORT(true),
+        CAPACITY_RESTORED(false),
         /** A link failed towards a zone. */
         LINK_DOWN(true),
         /** Its hold-down ended. */
@@ -116,6 +119,8 @@ public record Transition(
                         POOL_BACK,
                         NAME_LOST,
                         NAME_BACK,
+                        CAPACITY_SHORT,
+                        CAPACITY_RESTORED,
                         GEOIP_FAILED,
                         GEOIP_RELOADED,
                         LINK_DOWN,

@@ -107,6 +107,7 @@ final class GtmOverrideRoutes {
         AddressChange change = body(call, AddressChange.class);
         Setting setting = setting(change.state(), change.expires(), Setting.ONLINE, Setting.OFFLINE);
         Origin origin = Steering.origin(call, change.reason());
+        OverloadWarnings warnings = OverloadWarnings.ofDns(node);
         String address = call.named("address");
         var target =
                 new OverrideTarget.Addresses(call.named("pool"), address == null ? null : GtmLookup.address(address));
@@ -124,8 +125,8 @@ final class GtmOverrideRoutes {
             List<AddressPoolStatus> pools = pools(target);
             return Scoped.respond(
                     delivery,
-                    new AddressPools(
-                            pools.size(), pools.stream().map(GtmReporter::pool).toList()));
+                    warnings.addTo(new AddressPools(
+                            pools.size(), pools.stream().map(GtmReporter::pool).toList())));
         } catch (Problem removedByReload) {
             return Scoped.respond(delivery, new AddressPools(0, List.of()));
         }
@@ -143,6 +144,7 @@ final class GtmOverrideRoutes {
         PolicyChange change = body(call, PolicyChange.class);
         Setting setting = setting(change.state(), change.expires(), Setting.DEFAULT, Setting.BACKUP);
         Origin origin = Steering.origin(call, change.reason());
+        OverloadWarnings warnings = OverloadWarnings.ofDns(node);
         String name = GtmLookup.dnsName(call.named("service"));
         CompletableFuture<Delivery> delivery;
         if (setting == null) {
@@ -155,7 +157,7 @@ final class GtmOverrideRoutes {
         }
         return GtmRoutes.lookup(node).status().service(name) == null
                 ? Scoped.respond(delivery, new GtmServiceReport(name, 0, 0, List.of()))
-                : Scoped.respond(delivery, GtmRoutes.serviceReport(node, call));
+                : Scoped.respond(delivery, warnings.addTo(GtmRoutes.serviceReport(node, call)));
     }
 
     private Answer failBack(Call call) throws Problem {

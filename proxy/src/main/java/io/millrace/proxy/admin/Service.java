@@ -103,6 +103,7 @@ final class Service {
         return Stream.of(
                         nodeRoutes(),
                         new GtmRoutes(node).routes(),
+                        new CapacityRoutes(node).routes(),
                         new GtmOverrideRoutes(node).routes(),
                         new DrillRoutes(node).routes(),
                         new DrillReportRoutes(node).routes())
@@ -292,21 +293,26 @@ final class Service {
     }
 
     private Answer changeEndpoint(Call call) throws Problem {
-        return Scoped.respond(steering.change(scopeOfEndpoint(call), call), endpoint(call));
+        OverloadWarnings warnings = OverloadWarnings.ofPools(node);
+        return Scoped.respond(steering.change(scopeOfEndpoint(call), call), warnings.addTo(endpoint(call)));
     }
 
     private Answer restoreEndpoint(Call call) throws Problem {
-        return Scoped.respond(steering.restore(scopeOfEndpoint(call), call), endpoint(call));
+        OverloadWarnings warnings = OverloadWarnings.ofPools(node);
+        return Scoped.respond(steering.restore(scopeOfEndpoint(call), call), warnings.addTo(endpoint(call)));
     }
 
     private Answer changeZone(Call call) throws Problem {
+        OverloadWarnings warnings = OverloadWarnings.ofPools(node);
         return Scoped.respond(
-                steering.change(Scope.ofZone(call.named("pool"), zone(call).name()), call), zone(call));
+                steering.change(Scope.ofZone(call.named("pool"), zone(call).name()), call), warnings.addTo(zone(call)));
     }
 
     private Answer changeZones(Call call) throws Problem {
         zones(call);
-        return Scoped.respond(steering.change(Scope.ofZoneInAllPools(call.named("zone")), call), zones(call));
+        OverloadWarnings warnings = OverloadWarnings.ofPools(node);
+        return Scoped.respond(
+                steering.change(Scope.ofZoneInAllPools(call.named("zone")), call), warnings.addTo(zones(call)));
     }
 
     private Answer failBack(Call call) throws Problem {

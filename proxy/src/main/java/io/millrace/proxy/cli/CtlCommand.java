@@ -269,6 +269,16 @@ final class CtlCommand {
         show(admin.client().get("/gtm/explain" + query), GtmTables::explanation);
     }
 
+    @Command(description = "Show whether the rest would carry the peak demand after any one loss.")
+    void capacity(
+            @Option(names = "--reset", description = "First forget the peak demand, on all nodes of a cluster.")
+                    boolean reset,
+            @Mixin Reason reason)
+            throws CommandFailure {
+        AdminClient client = admin.client();
+        show(reset ? client.post("/capacity/reset", because(reason)) : client.get("/capacity"), CapacityLines::of);
+    }
+
     @Command(description = "Reload the configuration file.")
     int reload(@Mixin Reason reason) throws CommandFailure {
         Answer answer = admin.client().post("/reload", because(reason));
@@ -405,6 +415,7 @@ final class CtlCommand {
         } else {
             Screen.print(telling.lines(answer.json()), out());
             Screen.print(DeliveryLines.of(answer.json()), out());
+            Screen.print(CapacityLines.warnings(answer.json()), out());
         }
     }
 

@@ -21,6 +21,7 @@ final class Findings {
         findings.found.addAll(DrillLines.findings(status.path("drill")));
         status.path("holds").forEach(findings::ofHold);
         findings.found.addAll(GtmTables.findings(status.path("gtm")));
+        status.at("/capacity/findings").forEach(finding -> findings.add(Tone.WARN, finding.asText()));
         findings.found.sort(Comparator.comparing(Line::tone));
         return findings.found;
     }

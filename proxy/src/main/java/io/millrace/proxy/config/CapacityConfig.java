@@ -3,6 +3,7 @@ package io.millrace.proxy.config;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The capacities and demands that a configuration declares.
@@ -10,10 +11,14 @@ import org.jspecify.annotations.NullMarked;
  * @param backends of zones and endpoints, by {@link #zoneKey} and {@link #endpointKey}
  * @param addressPools capacities by the name of the address pool
  * @param demands declared demands by the name of the address pool
+ * @param report null unless this node reports its load as the demand of an address pool
  */
 @NullMarked
 public record CapacityConfig(
-        Map<String, Workload> backends, Map<String, Workload> addressPools, Map<String, Workload> demands) {
+        Map<String, Workload> backends,
+        Map<String, Workload> addressPools,
+        Map<String, Workload> demands,
+        @Nullable DemandReportConfig report) {
     public CapacityConfig {
         backends = Map.copyOf(backends);
         addressPools = Map.copyOf(addressPools);

@@ -46,7 +46,10 @@ final class CapacitySpec {
         }
         GtmSpec.Parsed gtm = root.of(ConfigSpec.GTM);
         return new CapacityConfig(
-                backends, gtm == null ? Map.of() : gtm.capacities(), gtm == null ? Map.of() : gtm.demands());
+                backends,
+                gtm == null ? Map.of() : gtm.capacities(),
+                gtm == null ? Map.of() : gtm.demands(),
+                DemandReportSpec.build(root));
     }
 
     /** Warns if the backup zones together have less capacity than the primary zones, in a measure that all declare. */

@@ -75,6 +75,7 @@ final class ConfigSpec {
                     LISTENERS,
                     POOLS,
                     GTM,
+                    DemandReportSpec.DEMAND_REPORT,
                     ALARMS,
                     CLUSTER,
                     HA,

@@ -47,6 +47,7 @@ final class CrossChecks {
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
         HaSpec.check(root, reading);
+        DemandReportSpec.check(root, poolNames, reading);
         ClusterSpec.check(root.of(ConfigSpec.CLUSTER), reading);
         BandwidthGroupSpec.check(root, listeners, reading);
         ZoneNetworks.check(pools, reading);

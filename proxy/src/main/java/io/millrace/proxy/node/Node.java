@@ -114,7 +114,7 @@ public final class Node {
                 Descriptors.probes(freeDescriptors));
         sessions = new NodeSessions(node.name(), count);
         collectors = new Collectors(node.name(), this::meters);
-        capacity = new NodeCapacity(this);
+        capacity = new NodeCapacity(this, new Registration(meters));
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
@@ -157,6 +157,7 @@ public final class Node {
                     ? new NodeStartException(e.getMessage())
                     : new NodeStartException(e.problems());
         }
+        node.capacity.start();
         node.stage = Stage.SERVING;
         LifecycleLog.resources(
                 config.node().name(),
@@ -451,6 +452,7 @@ public final class Node {
 
     /** The cluster closes after the workers, so that the peers receive the sessions of the last connections. */
     private void closeParts() {
+        capacity.close();
         drillReports.close();
         listeners.close();
         retire(snapshot.pools().endpoints());

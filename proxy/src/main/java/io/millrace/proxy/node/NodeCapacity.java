@@ -1,56 +1,203 @@
 package io.millrace.proxy.node;
 
+import io.millrace.gtm.answer.AnswerTable;
+import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolStatus;
-import io.millrace.proxy.capacity.Demand;
+import io.millrace.proxy.capacity.CapacityAlarms;
+import io.millrace.proxy.capacity.CapacityCheck;
+import io.millrace.proxy.capacity.DemandTracker;
+import io.millrace.proxy.capacity.PeakFile;
 import io.millrace.proxy.capacity.Situation;
+import io.millrace.proxy.capacity.Situation.PoolState;
 import io.millrace.proxy.capacity.WhatIf;
 import io.millrace.proxy.config.CapacityConfig;
+import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.decision.StateDirectory;
+import io.millrace.proxy.drill.Drill;
+import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.loop.Rounds;
+import io.millrace.proxy.loop.WallClock;
 import io.millrace.proxy.pool.Pool;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** The capacity check of a node. Threading: any thread but a worker or the health loop. */
+/**
+ * The peak demand and the capacity check of a node. Its thread samples the load each second. It repeats the check, with
+ * metrics and alarms, only while the configuration declares a capacity.
+ *
+ * <p>Threading: any thread but a worker or the health loop.
+ */
 @NullMarked
 public final class NodeCapacity {
-    private final Node node;
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    NodeCapacity(Node node) {
+    /** The check of a large configuration is repeated less often, so that it takes 5 % of a core at most. */
+    private static final int PAUSE_PER_CHECK_TIME = 20;
+
+    private final Node node;
+    private final DemandTracker tracker = new DemandTracker();
+    private final DemandSampling sampling;
+    private final CapacityMetrics metrics;
+    private final CapacityAlarms alarms = new CapacityAlarms();
+    private final Rounds rounds = new Rounds("millrace-capacity", SAMPLE_NANOS, SAMPLE_NANOS, this::round);
+    private volatile @Nullable PeakFile file;
+    private volatile @Nullable CapacityCheck latest;
+    private long nextCheckNanos = NanoClock.now();
+    private long nextSaveNanos = NanoClock.now();
+    private long lastCheckTookNanos;
+
+    NodeCapacity(Node node, Registration meters) {
         this.node = node;
+        this.sampling = new DemandSampling(node, tracker);
+        this.metrics = new CapacityMetrics(meters);
+    }
+
+    /** Call once, when the first configuration is active. */
+    void start() {
+        StateDirectory directory = node.decisions().directory();
+        if (directory != null) {
+            PeakFile stored = new PeakFile(directory.path(), tracker);
+            stored.load(WallClock.source().millis());
+            file = stored;
+        }
+        node.health().alsoTrackProblems(alarms::isOpen);
+        refresh();
+        rounds.start();
     }
 
     /** Predicts from the health, overrides and peak demand of this moment. */
     public WhatIf whatIf() {
-        return new WhatIf(situation());
+        return whatIf(pools(), answers());
     }
 
-    private Situation situation() {
-        InForce running = node.inForce();
+    /** As {@link #whatIf}, without the traffic manager. */
+    public WhatIf whatIfOfPools() {
+        return whatIf(pools(), null);
+    }
+
+    /** As {@link #whatIf}, for the traffic manager alone. */
+    public WhatIf whatIfOfDns() {
+        return whatIf(List.of(), answers());
+    }
+
+    private WhatIf whatIf(List<PoolState> pools, @Nullable AnswerTable answers) {
+        CapacityConfig capacity = config();
+        return new WhatIf(new Situation(pools, answers, capacity, tracker.demand(capacity.demands())));
+    }
+
+    /** Runs the N-1 check now. */
+    public CapacityCheck check() {
+        return CapacityCheck.of(whatIf(), config().declared(), tracker.nodes());
+    }
+
+    /** The result of the last repeated check; null if no capacity is declared. */
+    public @Nullable CapacityCheck latest() {
+        return latest;
+    }
+
+    /** Takes a balancer's report of its load. Returns false if there are too many reports. */
+    public boolean reportDemand(String addressPool, String balancer, Workload load, Duration validity) {
+        return tracker.report(addressPool, balancer, load, NanoClock.now() + validity.toNanos());
+    }
+
+    /** Forgets the peak demand, on all nodes of a cluster. */
+    public void resetPeaks() {
+        tracker.reset(WallClock.source().millis());
+    }
+
+    private boolean round() {
+        if (rounds.ending()) {
+            return true;
+        }
+        sampling.sample();
+        long beganNanos = NanoClock.now();
+        if (beganNanos - nextCheckNanos >= 0 && node.stage() == Node.Stage.SERVING) {
+            refresh();
+            raiseAlarms();
+            // The shorter of two times, so that one pause of the process does not suspend the check.
+            long tookNanos = NanoClock.now() - beganNanos;
+            nextCheckNanos = beganNanos + PAUSE_PER_CHECK_TIME * Math.min(tookNanos, lastCheckTookNanos);
+            lastCheckTookNanos = tookNanos;
+        }
+        if (beganNanos - nextSaveNanos >= 0) {
+            nextSaveNanos = beganNanos + SAVE_NANOS;
+            save();
+        }
+        return true;
+    }
+
+    private void refresh() {
+        CapacityCheck check = config().declared() ? check() : null;
+        latest = check;
+        metrics.show(check);
+    }
+
+    private void raiseAlarms() {
+        Drill drill = node.drills().running();
+        List<Change> events =
+                alarms.next(latest, drill == null ? null : drill.plan().name());
+        if (!events.isEmpty() && !rounds.ending()) {
+            node.health()
+                    .wire()
+                    .loop()
+                    .execute(() ->
+                            events.forEach(event -> node.health().journal().record(event, NanoClock.now())));
+        }
+    }
+
+    private void save() {
+        PeakFile stored = file;
+        if (stored != null) {
+            stored.save();
+        }
+    }
+
+    /** Must run before the state directory is released. */
+    void close() {
+        rounds.end(SAMPLE_NANOS);
+        sampling.stopReporting();
+        save();
+    }
+
+    private CapacityConfig config() {
+        return node.inForce().config().capacity();
+    }
+
+    private @Nullable AnswerTable answers() {
+        ActiveGtm gtm = node.gtmOrNull();
+        return gtm == null ? null : gtm.manager().status().table();
+    }
+
+    private List<PoolState> pools() {
+        List<Pool> running = node.inForce().pools();
         Map<String, PoolStatus> statuses = new HashMap<>();
         node.health().pools().forEach(status -> statuses.put(status.name(), status));
-        List<Situation.PoolState> pools = new ArrayList<>();
-        for (Pool pool : running.pools()) {
+        List<PoolState> pools = new ArrayList<>();
+        for (Pool pool : running) {
             PoolStatus status = statuses.get(pool.name());
             if (status == null || !sameMembers(pool, status)) {
-                return situationAfterReload();
+                return poolsAfterReload();
             }
-            pools.add(new Situation.PoolState(pool.config(), pool.plan(), status));
+            pools.add(new PoolState(pool.config(), pool.plan(), status));
         }
-        ActiveGtm gtm = node.gtmOrNull();
-        CapacityConfig capacity = running.config().capacity();
-        return new Situation(pools, gtm == null ? null : gtm.manager().status().table(), capacity, Demand.NONE);
+        return pools;
     }
 
     /** A reload has changed the pools between the two reads. The node's lock waits for its end. */
-    private Situation situationAfterReload() {
+    private List<PoolState> poolsAfterReload() {
         if (Thread.holdsLock(node) || node.stage() == Node.Stage.STOPPING) {
-            return new Situation(List.of(), null, node.inForce().config().capacity(), Demand.NONE);
+            return List.of();
         }
         synchronized (node) {
-            return situation();
+            return pools();
         }
     }
 

@@ -105,7 +105,12 @@ final class ApiDocument {
                 definitions
                         .withObjectProperty(route.gives().getSimpleName())
                         .withObjectProperty("properties")
-                        .set("delivery", delivery);
+                        .<ObjectNode>set("delivery", delivery)
+                        .putObject("warnings")
+                        .put("type", "array")
+                        .put("description", "What the change overloads or leaves with nothing; missing if nothing")
+                        .putObject("items")
+                        .put("type", "string");
             }
         }
         components.set("schemas", definitions);

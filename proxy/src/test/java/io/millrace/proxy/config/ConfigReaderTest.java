@@ -811,7 +811,7 @@ final class ConfigReaderTest {
     void countsColumnsFromTheTextAfterAByteOrderMark() {
         assertThat(invalid("\uFEFFlimit: 1\n" + SMALLEST))
                 .containsExactly(
-                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, links, listeners, pools, gtm, alarms, cluster, ha and 4 more;"
+                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, links, listeners, pools, gtm, demand-report, alarms, cluster and 5 more;"
                                 + " did you mean \"limits\"?)");
     }
 

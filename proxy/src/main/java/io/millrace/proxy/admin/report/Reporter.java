@@ -75,6 +75,7 @@ public final class Reporter {
                 clusterOrNull(),
                 gtm == null ? null : new GtmReporter(gtm).summary(),
                 DrillStatus.running(node),
+                CapacitySummary.of(node.capacity().latest()),
                 ReloadReport.ofOrNull(reloads.lastOrNull()));
     }
 

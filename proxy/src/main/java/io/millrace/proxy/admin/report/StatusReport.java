@@ -39,5 +39,8 @@ public record StatusReport(
         @JsonPropertyDescription("Missing unless a drill runs")
         DrillStatus drill,
 
+        @JsonPropertyDescription("Missing if no capacity is declared")
+        CapacitySummary capacity,
+
         @JsonPropertyDescription("Missing before the first reload")
         ReloadReport lastReload) {}
