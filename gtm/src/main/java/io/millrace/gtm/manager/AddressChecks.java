@@ -83,7 +83,7 @@ final class AddressChecks implements Checker.Listener {
 
     @Override
     public void onResult(Check check, ProbeResult result, long startedNanos) {
-        if (!drill.detecting()) {
+        if (!drill.active()) {
             return;
         }
         for (AddressId id : users.getOrDefault(check, List.of())) {
@@ -92,6 +92,18 @@ final class AddressChecks implements Checker.Listener {
                 case CHANGED -> onChange.run();
                 case UNCHANGED -> {}
             }
+            hurryIfWatched(check, id);
+        }
+    }
+
+    /** Brings the checks of a drill's survivors forward. Call it when a drill has begun. */
+    void hurryWatched() {
+        users.forEach((check, ids) -> ids.forEach(id -> hurryIfWatched(check, id)));
+    }
+
+    private void hurryIfWatched(Check check, AddressId id) {
+        if (drill.watchesClosely(id)) {
+            checker.repeatAtFastInterval(check);
         }
     }
 

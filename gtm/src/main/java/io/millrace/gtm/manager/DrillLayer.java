@@ -47,8 +47,12 @@ final class DrillLayer {
         out.clear();
     }
 
-    boolean detecting() {
-        return !undetected.isEmpty();
+    boolean active() {
+        return drill != null;
+    }
+
+    boolean watchesClosely(AddressId id) {
+        return survivors != null && survivors.watchesClosely(id);
     }
 
     /** Takes the result of a real probe, and returns its effect on the address under the drill. */

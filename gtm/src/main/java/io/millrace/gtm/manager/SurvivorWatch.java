@@ -21,12 +21,20 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SurvivorWatch {
 
+    /** More survivors than this keep their usual interval. Their checks are spread over it, so one runs soon anyway. */
+    private static final int MAX_WATCHED_CLOSELY = 64;
+
     private final AddressPoolDrill drill;
     private Set<AddressId> carrying = Set.of();
     private Set<PolicyId> withSurvivor = Set.of();
 
     SurvivorWatch(AddressPoolDrill drill) {
         this.drill = drill;
+    }
+
+    /** Whether an address is checked at its fast interval. DNS has no traffic that would show its failure sooner. */
+    boolean watchesClosely(AddressId id) {
+        return drill.rehearsal() && carrying.size() <= MAX_WATCHED_CLOSELY && carrying.contains(id);
     }
 
     /** Compares a new table, which includes the drill, with the previous one. */

@@ -298,8 +298,10 @@ public final class TrafficManager implements AutoCloseable {
      * so the answers return at once when it ends, unless a real failure holds them.
      */
     public void setDrill(@Nullable AddressPoolDrill next) {
-        change(() -> {
+        onLoop(() -> {
             drill.set(next);
+            decider.update();
+            checks.hurryWatched();
             return true;
         });
     }

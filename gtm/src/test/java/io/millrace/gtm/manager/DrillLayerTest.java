@@ -80,7 +80,7 @@ final class DrillLayerTest {
     }
 
     private void drill(boolean byProbes) {
-        manager.setDrill(new AddressPoolDrill("test", Set.of("a"), byProbes, realFailures::add));
+        manager.setDrill(new AddressPoolDrill("test", Set.of("a"), byProbes, true, realFailures::add));
     }
 
     private PoolRole role() {

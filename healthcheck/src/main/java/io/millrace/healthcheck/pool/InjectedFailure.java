@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param drill its name, which marks the events that it causes
  * @param byProbes whether a member stays in until {@code fall} of its probes have been counted as failed
- * @param standBy whether a request may still use these members after all others have failed it
+ * @param rehearsal false for a real incident. In a rehearsal a request may still use these members after all others
+ *     have failed it, and the survivors are checked at their fast interval
  * @param targets takes a pool's name and a member. It is asked on the health loop whenever plans are applied
  * @param onRealFailure gets a description when a member that carries the traffic of an affected pool really fails, or
  *     none is left. It runs on the health loop and must not block
@@ -19,6 +20,6 @@ import org.jspecify.annotations.NullMarked;
 public record InjectedFailure(
         String drill,
         boolean byProbes,
-        boolean standBy,
+        boolean rehearsal,
         BiPredicate<String, MemberPlan> targets,
         Consumer<String> onRealFailure) {}

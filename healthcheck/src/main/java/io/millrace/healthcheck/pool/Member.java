@@ -104,7 +104,7 @@ final class Member {
 
     /** Whether only a drill keeps it out, and that drill lets it serve a request that all others have failed. */
     boolean standsBy() {
-        return drilled() && drill.standBy() && tierAvailabilityWithoutDrill() == Availability.AVAILABLE;
+        return drilled() && drill.rehearsal() && tierAvailabilityWithoutDrill() == Availability.AVAILABLE;
     }
 
     /* A drill can only take away. */

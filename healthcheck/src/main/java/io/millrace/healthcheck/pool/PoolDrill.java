@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import java.util.function.Consumer;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.schedule.Check;
@@ -21,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PoolDrill {
 
+    /** More survivors than this keep their usual interval. Their checks are spread over it, so one runs soon anyway. */
+    private static final int MAX_WATCHED_CLOSELY = 64;
+
     private final String pool;
+    private final Consumer<Member> probeNow;
     private final MemberEvents events;
 
     /** The targets that are still in, because too few of their probes have failed. */
@@ -32,7 +37,8 @@ final class PoolDrill {
     private Set<Member> carrying = Set.of();
     private boolean hadSurvivor;
 
-    PoolDrill(String pool, MemberEvents events) {
+    PoolDrill(String pool, MemberEvents events, Consumer<Member> probeNow) {
+ this.probeNow = probeNow;
         this.pool = pool;
         this.events = events;
     }
@@ -92,6 +98,11 @@ final class PoolDrill {
         return true;
     }
 
+    /** Whether a survivor is checked at its fast interval, so that the rollback is quick even without traffic. */
+    boolean watchesClosely(Member member) {
+        return failure != null && failure.rehearsal() && carrying.size() <= MAX_WATCHED_CLOSELY && carrying.contains(member);
+    }
+
     /** Call it after each decision. */
     void onDecided(List<Member> members, Routing routing) {
         if (failure == null || targets.isEmpty()) {
@@ -118,7 +129,9 @@ final class PoolDrill {
         if (problem == null && hadSurvivor && !survivor) {
             problem = "pool " + pool + " has no other available endpoint left";
         }
+        Set<Member> before = carrying;
         carrying = nowCarrying;
+        members.stream().filter(member -> watchesClosely(member) && !before.contains(member)).forEach(probeNow);
         hadSurvivor = survivor;
         if (problem != null) {
             failure.onRealFailure().accept(problem);

@@ -97,7 +97,7 @@ public final class PoolHealth {
         this.events = new MemberEvents(name, surroundings.journal());
         this.outliers = new Outliers(events, surroundings.seed());
         this.holds = new ImposedHolds(name, surroundings.suspect());
-        this.drill = new PoolDrill(name, events);
+        this.drill = new PoolDrill(name, events, this::suspect);
         apply(plan, List.of(), nowNanos);
     }
 
@@ -272,11 +272,11 @@ public final class PoolHealth {
         news = true;
     }
 
-    /** Shows a probe's result to the drill. Returns whether the drill needs more results to take the member out. */
+    /** Shows a probe's result to the drill. Returns whether the drill needs the next one soon. */
     boolean drillAwaitsProbe(Member member, ProbeResult result, long startedNanos, long nowNanos) {
         boolean counted = drill.onResult(member, result, startedNanos, nowNanos);
         news |= counted && member.drilled();
-        return counted && !member.drilled();
+        return (counted && !member.drilled()) || drill.watchesClosely(member);
     }
 
     /** Live traffic saw as many failures in a row as the policy bears. */

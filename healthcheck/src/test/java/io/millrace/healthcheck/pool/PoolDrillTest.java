@@ -1,5 +1,7 @@
 package io.millrace.healthcheck.pool;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
@@ -123,6 +125,19 @@ final class PoolDrillTest {
         endDrill();
 
         assertThat(rig.share(1)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300, 700, 1_200, 1_900})
+    void aSurvivorWithoutTrafficIsFoundDeadWithinThreeFastIntervals(int afterMillis) {
+        startPool();
+        drill(0, false);
+        rig.run(Duration.ofMillis(afterMillis));
+
+        rig.kill("b0");
+        rig.run(Duration.ofMillis(1_600));
+
+        assertThat(realFailures).containsExactly("endpoint b0 of pool web is DOWN");
     }
 
     @Test
