@@ -15,7 +15,8 @@ import org.jspecify.annotations.NullMarked;
  *     or none is left. It runs on the event loop and must not block
  */
 @NullMarked
-public record AddressPoolDrill(String name, Set<String> pools, boolean byProbes, boolean rehearsal, Consumer<String> onRealFailure) {
+public record AddressPoolDrill(
+        String name, Set<String> pools, boolean byProbes, boolean rehearsal, Consumer<String> onRealFailure) {
 
     public AddressPoolDrill {
         pools = Set.copyOf(pools);

@@ -1,6 +1,5 @@
 package io.millrace.healthcheck.pool;
 
-import java.util.function.Consumer;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.schedule.Check;
@@ -11,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class PoolDrill {
     private boolean hadSurvivor;
 
     PoolDrill(String pool, MemberEvents events, Consumer<Member> probeNow) {
- this.probeNow = probeNow;
+        this.probeNow = probeNow;
         this.pool = pool;
         this.events = events;
     }
@@ -100,7 +100,10 @@ final class PoolDrill {
 
     /** Whether a survivor is checked at its fast interval, so that the rollback is quick even without traffic. */
     boolean watchesClosely(Member member) {
-        return failure != null && failure.rehearsal() && carrying.size() <= MAX_WATCHED_CLOSELY && carrying.contains(member);
+        return failure != null
+                && failure.rehearsal()
+                && carrying.size() <= MAX_WATCHED_CLOSELY
+                && carrying.contains(member);
     }
 
     /** Call it after each decision. */
@@ -131,7 +134,9 @@ final class PoolDrill {
         }
         Set<Member> before = carrying;
         carrying = nowCarrying;
-        members.stream().filter(member -> watchesClosely(member) && !before.contains(member)).forEach(probeNow);
+        members.stream()
+                .filter(member -> watchesClosely(member) && !before.contains(member))
+                .forEach(probeNow);
         hadSurvivor = survivor;
         if (problem != null) {
             failure.onRealFailure().accept(problem);

@@ -1,7 +1,5 @@
 package io.millrace.healthcheck.pool;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
@@ -12,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A drill on a pool with manual failback, a long hold-down and a ramp of four steps, in simulated time. */
 final class PoolDrillTest {

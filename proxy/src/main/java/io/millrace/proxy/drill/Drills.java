@@ -278,7 +278,7 @@ public final class Drills {
                                     drill.plan().name(),
                                     Set.copyOf(drill.plan().addressPools()),
                                     drill.plan().depth() == DrillPlan.Depth.PROBE,
- !drill.hold(),
+                                    !drill.hold(),
                                     onRealFailure(drill)));
         }
     }
