@@ -102,6 +102,7 @@ final class Service {
     List<Route> routes() {
         return Stream.of(
                         nodeRoutes(),
+                        new LinkRoutes(node).routes(),
                         new GtmRoutes(node).routes(),
                         new CapacityRoutes(node).routes(),
                         new GtmOverrideRoutes(node).routes(),

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The N-1 check: whether the rest would carry the peak demand if any one zone or address pool were lost. */
+/** The N-1 check: whether the rest would carry the peak demand if any one zone, address pool or link were lost. */
 @NullMarked
 public record CapacityCheck(
         @JsonPropertyDescription("The worst answer of all losses; no if something is overloaded without any loss")
@@ -35,7 +35,10 @@ public record CapacityCheck(
         List<PoolShift> pools,
 
         @JsonPropertyDescription("The address pools as they are, at peak demand")
-        List<Destination> addressPools) {
+        List<Destination> addressPools,
+
+        @JsonPropertyDescription("The links in use, at the peak of this node")
+        List<Destination> links) {
     private static final int MAX_LISTED = 20;
 
     /** The answer for one loss. */
@@ -73,11 +76,13 @@ public record CapacityCheck(
                 overloads,
                 losses,
                 present.pools(),
-                present.addressPools());
+                present.addressPools(),
+                present.links());
     }
 
     private static SingleLoss summarize(DrillTarget loss, Prediction prediction) {
         List<Destination> survivors = new ArrayList<>(prediction.addressPools());
+        survivors.addAll(prediction.links());
         for (PoolShift pool : prediction.pools()) {
             pool.zones().forEach(zone -> survivors.add(flatten(pool.name(), zone)));
         }

@@ -24,6 +24,7 @@ public final class CapacityText {
             pool.zones().forEach(zone -> now.add(present(pool.name() + "/" + zone.name(), zone)));
         }
         check.addressPools().forEach(pool -> now.add(present("address pool " + pool.name(), pool)));
+        check.links().forEach(links -> now.add(present(links.name(), links)));
         PredictionText.addTable(now, lines);
         if (!check.losses().isEmpty()) {
             lines.add("If one is lost:");

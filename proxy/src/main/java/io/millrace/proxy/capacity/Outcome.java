@@ -17,6 +17,7 @@ final class Outcome {
     final List<PoolShift> pools = new ArrayList<>();
     final List<PolicyShift> policies = new ArrayList<>();
     final List<Destination> addressPools = new ArrayList<>();
+    final List<Destination> links = new ArrayList<>();
     private final List<Shortfall> findings = new ArrayList<>();
     private Carried carried = Carried.YES;
 
@@ -41,6 +42,7 @@ final class Outcome {
                 List.copyOf(findings),
                 List.copyOf(pools),
                 List.copyOf(policies),
-                List.copyOf(addressPools));
+                List.copyOf(addressPools),
+                List.copyOf(links));
     }
 }

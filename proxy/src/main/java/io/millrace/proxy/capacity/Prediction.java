@@ -22,7 +22,10 @@ public record Prediction(
         List<PolicyShift> policies,
 
         @JsonPropertyDescription("The load of each address pool; its shares count all policies equally")
-        List<Destination> addressPools) {
+        List<Destination> addressPools,
+
+        @JsonPropertyDescription("The links that would take over from lost ones, at the peak of this node")
+        List<Destination> links) {
 
     /** Whether the survivors carry the load, from best to worst. */
     public enum Carried {

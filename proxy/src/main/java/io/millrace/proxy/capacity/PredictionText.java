@@ -31,6 +31,12 @@ public final class PredictionText {
             prediction.addressPools().forEach(pool -> rows.add(row("", pool)));
             addTable(rows, lines);
         }
+        if (!prediction.links().isEmpty()) {
+            lines.add("load of the remaining links");
+            List<List<String>> rows = new ArrayList<>(List.of(titles("LINKS")));
+            prediction.links().forEach(links -> rows.add(row("", links)));
+            addTable(rows, lines);
+        }
         lines.add(
                 switch (prediction.carried()) {
                     case YES -> "The rest would carry the load.";

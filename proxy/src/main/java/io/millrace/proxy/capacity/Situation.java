@@ -5,6 +5,7 @@ import io.millrace.healthcheck.pool.PoolPlan;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.config.CapacityConfig;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.health.LinkHeadroom;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param dns null without a traffic manager
  */
 @NullMarked
-public record Situation(List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand) {
+public record Situation(
+        List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand, LinkHeadroom links) {
+    /** A situation without links. */
+    public Situation(List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand) {
+        this(pools, dns, capacity, demand, LinkHeadroom.NONE);
+    }
+
     /**
      * A pool with its health and overrides. All three list the same endpoints in the same order.
      *

@@ -2,6 +2,7 @@ package io.millrace.proxy.capacity;
 
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.health.LinkHeadroom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ public final class WhatIf {
     private final List<PoolForecast> pools;
     private final Map<String, List<PoolForecast>> poolsByZone = new LinkedHashMap<>();
     private final @Nullable DnsForecast dns;
+    private final LinkHeadroom links;
 
     public WhatIf(Situation situation) {
         pools = situation.pools().stream()
@@ -39,6 +41,7 @@ public final class WhatIf {
                             .computeIfAbsent(zone, none -> new ArrayList<>())
                             .add(pool));
         }
+        links = situation.links();
         AnswerTable table = situation.dns();
         dns = table == null ? null : new DnsForecast(table, situation.capacity(), situation.demand());
     }
@@ -58,13 +61,14 @@ public final class WhatIf {
         return DnsForecast.receivingFailover(table);
     }
 
-    /** What the N-1 check takes away, one at a time: each zone in all its pools, and each address pool in use. */
+    /** What the N-1 check takes away, one at a time: each zone in all its pools, and each address pool and link in use. */
     List<DrillTarget> singleLosses() {
         List<DrillTarget> losses = new ArrayList<>();
         poolsByZone.keySet().forEach(zone -> losses.add(new DrillTarget.Zone(null, zone)));
         if (dns != null) {
             dns.addressPools().forEach(pool -> losses.add(new DrillTarget.AddressPool(pool)));
         }
+        links.activeLinks().forEach(link -> losses.add(new DrillTarget.Link(link)));
         return losses;
     }
 
@@ -90,8 +94,16 @@ public final class WhatIf {
                 addressPools.add(pool.name());
             }
         }
+        LinkForecast ofLinks = new LinkForecast(links, losses);
+        if (scope == Scope.PRESENT) {
+            ofLinks.present(outcome);
+        } else {
+            ofLinks.predict(outcome);
+        }
+        List<DrillTarget> withZones = new ArrayList<>(losses);
+        withZones.addAll(ofLinks.cutOffZones());
         for (PoolForecast pool : candidates(losses, scope)) {
-            Set<String> lost = pool.lostMembers(losses);
+            Set<String> lost = pool.lostMembers(withZones);
             if (scope != Scope.AFFECTED || !lost.isEmpty()) {
                 pool.predict(lost, scope == Scope.PRESENT || !lost.isEmpty(), outcome);
             }

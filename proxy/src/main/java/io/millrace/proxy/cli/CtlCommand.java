@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = GtmCommand.class,
-        footer = "TARGET is POOL/ENDPOINT, POOL/ZONE, or ZONE for that zone in all pools.")
+        footer = "TARGET is POOL/ENDPOINT, POOL/ZONE, ZONE for that zone in all pools, or LINK (also link:LINK).")
 final class CtlCommand {
 
     private static final int FINDINGS = 20;
@@ -46,7 +46,7 @@ final class CtlCommand {
 
     /** What is steered, why and for how long. */
     static final class Order {
-        @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE or ZONE.")
+        @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE, ZONE or LINK.")
         private String target;
 
         @Option(
@@ -87,6 +87,10 @@ final class CtlCommand {
         lines.add(Line.plain(""));
         lines.addAll(Tables.pools(status.path("pools")));
         lines.add(Line.plain(""));
+        if (status.has("links")) {
+            lines.addAll(LinkTables.links(status.path("links")));
+            lines.add(Line.plain(""));
+        }
         lines.addAll(Tables.listeners(status.path("listeners")));
         return lines;
     }
@@ -94,6 +98,11 @@ final class CtlCommand {
     @Command(description = "List the pools.")
     void pools() throws CommandFailure {
         show(admin.client().get("/pools"), answer -> Tables.pools(answer.path("pools")));
+    }
+
+    @Command(description = "List the links to backends, with their health and load.")
+    void links() throws CommandFailure {
+        show(admin.client().get("/links"), answer -> LinkTables.links(answer.path("links")));
     }
 
     @Command(description = "List the endpoints of all pools, or of one pool.")
@@ -168,7 +177,7 @@ final class CtlCommand {
         steer(order, "state", "maintenance");
     }
 
-    @Command(description = "Force an endpoint into service. For a zone, clear its override.")
+    @Command(description = "Force an endpoint into service. For a zone or link, clear its override.")
     void ready(@Mixin Order order) throws CommandFailure {
         steer(order, "state", "ready");
     }
@@ -184,6 +193,9 @@ final class CtlCommand {
     private void steer(Order order, String what, Object value) throws CommandFailure {
         AdminClient client = admin.client();
         Target target = target(order.target, client);
+        if (target.kind() == Target.Kind.LINK && !value.equals("draining") && !value.equals("ready")) {
+            throw CommandFailure.misused(order.target + " is a link (expected: drain, ready or restore)");
+        }
         Map<String, Object> body = order.scope.addTo(because(order.reason));
         body.put(what, value);
         if (order.lasting != null) {
@@ -193,7 +205,8 @@ final class CtlCommand {
     }
 
     private static Target target(String words, AdminClient client) throws CommandFailure {
-        return Target.of(words, client.get("/pools").json().path("pools"));
+        JsonNode status = client.get("/status").json();
+        return Target.of(words, status.path("pools"), status.path("links"));
     }
 
     static Map<String, Object> because(Reason reason) {
@@ -206,6 +219,9 @@ final class CtlCommand {
 
     /** The endpoints that an order was about: one, those of a zone, or of a zone in all pools. */
     private static List<Line> steered(String pool, JsonNode answer) {
+        if (answer.has("warnings")) {
+            return LinkTables.changed(answer);
+        }
         List<Member> members = new ArrayList<>();
         if (answer.has("pools")) {
             answer.path("pools")
@@ -220,7 +236,7 @@ final class CtlCommand {
 
     @Command(description = "Clear a target's override, so that the configuration applies again.")
     void restore(
-            @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE or ZONE.")
+            @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE, ZONE or LINK.")
                     String words,
             @Mixin Reason reason,
             @Mixin ScopeOption scope)
@@ -228,7 +244,7 @@ final class CtlCommand {
         AdminClient client = admin.client();
         Target target = target(words, client);
         Map<String, Object> body = scope.addTo(because(reason));
-        if (target.kind() == Target.Kind.ZONE) {
+        if (target.kind() != Target.Kind.ENDPOINT) {
             body.put("state", "ready");
             show(client.post(target.path(), body), answer -> steered(target.pool(), answer));
         } else {

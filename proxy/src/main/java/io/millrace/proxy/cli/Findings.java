@@ -22,6 +22,7 @@ final class Findings {
         status.path("holds").forEach(findings::ofHold);
         findings.found.addAll(GtmTables.findings(status.path("gtm")));
         status.at("/capacity/findings").forEach(finding -> findings.add(Tone.WARN, finding.asText()));
+        findings.found.addAll(LinkTables.findings(status.path("links")));
         findings.found.sort(Comparator.comparing(Line::tone));
         return findings.found;
     }
@@ -73,12 +74,14 @@ final class Findings {
         String wish = override.has("state")
                 ? override.path("state").asText()
                 : "weight " + override.path("weight").asInt();
+        add(Tone.HAND, what + ": " + wish + whoAndWhy(override));
+    }
+
+    static String whoAndWhy(JsonNode override) {
         String until = override.has("until") ? ", until " + Words.instant(override.path("until")) : "";
         String reason = override.path("reason").asText();
-        add(
-                Tone.HAND,
-                what + ": " + wish + until + ", by " + override.path("by").asText()
-                        + (reason.isEmpty() ? "" : ": " + reason) + where(override));
+        return until + ", by " + override.path("by").asText() + (reason.isEmpty() ? "" : ": " + reason)
+                + where(override);
     }
 
     private void ofHold(JsonNode hold) {

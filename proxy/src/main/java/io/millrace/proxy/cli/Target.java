@@ -7,9 +7,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * What an operator steers: an endpoint, a zone of a pool, or a zone in all pools.
+ * What an operator steers: an endpoint, a zone of a pool, a zone in all pools, or a link.
  *
  * @param pool empty for all
  * @param path of the admin API
@@ -18,8 +20,11 @@ record Target(Kind kind, String pool, String path) {
 
     enum Kind {
         ENDPOINT,
-        ZONE
+        ZONE,
+        LINK
     }
+
+    private static final Pattern LINK = Pattern.compile("link[:/](.+)");
 
     /** Names that are suggested at most. */
     private static final int SUGGESTIONS = 3;
@@ -28,9 +33,16 @@ record Target(Kind kind, String pool, String path) {
      * What {@code words} means: {@code pool/endpoint}, {@code pool/zone}, {@code zone}, or an endpoint alone where one pool has it.
      *
      * @param pools as the admin API tells them
+     * @param links likewise; {@code link:NAME} always means a link, and its name alone does unless a zone has the same
      */
-    static Target of(String words, JsonNode pools) throws CommandFailure {
+    static Target of(String words, JsonNode pools, JsonNode links) throws CommandFailure {
         Map<String, Set<Target>> known = known(pools);
+        links.forEach(link -> known.putIfAbsent(
+                link.path("name").asText(), Set.of(link(link.path("name").asText()))));
+        Matcher explicit = LINK.matcher(words);
+        if (!known.containsKey(words) && explicit.matches()) {
+            return link(explicit.group(1));
+        }
         Set<Target> meant = known.getOrDefault(words, Set.of());
         if (meant.size() == 1) {
             return meant.iterator().next();
@@ -41,12 +53,17 @@ record Target(Kind kind, String pool, String path) {
                         .filter(name -> name.endsWith("/" + words))
                         .limit(SUGGESTIONS)
                         .toList();
-        String problem = meant.isEmpty() ? "no endpoint or zone is called " : "several are called ";
+        String unknown = links.isEmpty() ? "no endpoint or zone is called " : "no endpoint, zone or link is called ";
+        String problem = meant.isEmpty() ? unknown : "several are called ";
         throw CommandFailure.misused(problem
                 + words
                 + (near.isEmpty()
                         ? " (expected: POOL/ENDPOINT, POOL/ZONE or ZONE; `ctl endpoints` lists them)"
                         : " (did you mean " + String.join(" or ", near) + "?)"));
+    }
+
+    private static Target link(String name) {
+        return new Target(Kind.LINK, "", AdminClient.path("links", name));
     }
 
     private static Map<String, Set<Target>> known(JsonNode pools) {

@@ -50,6 +50,12 @@ public record DrillPlan(
         return fail.stream().anyMatch(target -> target.covers(pool, zone, endpoint));
     }
 
+    /** Whether the plan fails this endpoint, or all links of its zone. */
+    public boolean fails(String pool, ZoneConfig zone, EndpointConfig endpoint) {
+        return fails(pool, zone.name(), endpoint)
+                || (!zone.via().isEmpty() && links().containsAll(zone.via().all()));
+    }
+
     /** The names of the DNS address pools that the plan fails. */
     public List<String> addressPools() {
         return targets(DrillTarget.AddressPool.class).stream()

@@ -51,7 +51,7 @@ final class DrilledMembers {
         for (ZoneConfig zone : pool.config().zones()) {
             for (EndpointConfig endpoint : zone.endpoints()) {
                 MemberPlan member = members.next();
-                if (plan.fails(pool.name(), zone.name(), endpoint)) {
+                if (plan.fails(pool.name(), zone, endpoint)) {
                     names.add(pool.name() + "/" + member.name());
                 }
             }

@@ -74,6 +74,26 @@ public final class LinkHeadroom {
                 .add(zone));
     }
 
+    /** The links that get new connections now. */
+    public List<String> activeLinks() {
+        return zonesByVia.keySet().stream()
+                .flatMap(via -> via.activeWithout(Set.of()).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The load on the active links of each zone, without any loss. */
+    public List<LinkLoss> present() {
+        List<LinkLoss> results = new ArrayList<>();
+        zonesByVia.forEach((via, zones) -> {
+            List<String> active = via.activeWithout(Set.of());
+            if (!active.isEmpty()) {
+                results.add(result(zones, active, active));
+            }
+        });
+        return results;
+    }
+
     /** The result for the zones that use one of these links now, worst first. */
     public List<LinkLoss> without(Set<String> lost) {
         return without(lost, via -> true);
@@ -91,19 +111,28 @@ public final class LinkHeadroom {
         zonesByVia.forEach((via, zones) -> {
             if (wanted.test(via) && !Collections.disjoint(via.activeWithout(Set.of()), lost)) {
                 List<String> remaining = via.activeWithout(lost);
-                Traffic peak = peakOf(via.all().stream()
+                List<String> carried = via.all().stream()
                         .filter(link -> remaining.contains(link) || !stillActive.contains(link))
-                        .toList());
-                losses.add(new LinkLoss(
-                        List.copyOf(zones),
-                        remaining,
-                        peak.sent() > peak.received(),
-                        Math.max(peak.sent(), peak.received()),
-                        bandwidthOf(remaining)));
+                        .toList();
+                losses.add(result(zones, remaining, carried));
             }
         });
         losses.sort(WORST_FIRST);
         return losses;
+    }
+
+    /** {@code carried} are the links whose traffic the remaining ones would carry. */
+    private LinkLoss result(List<String> zones, List<String> remaining, List<String> carried) {
+        Traffic peak = peakOf(carried);
+        Traffic former = peakOf(remaining);
+        boolean sent = peak.sent() > peak.received();
+        return new LinkLoss(
+                List.copyOf(zones),
+                remaining,
+                sent,
+                sent ? peak.sent() : peak.received(),
+                sent ? former.sent() : former.received(),
+                bandwidthOf(remaining));
     }
 
     private Traffic peakOf(List<String> links) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LinkHealth {
 
+    private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private record Recent(long readNanos, Map<String, LinkStatus> byLink) {}
+
     private record Suspicion(String pool, String zone, String link) {}
 
     private final Monitor monitor;
@@ -47,6 +52,7 @@ public final class LinkHealth {
     private volatile @Nullable Links registry;
     private volatile List<Link> links = List.of();
     private volatile Map<EndpointLinks, Endpoint.Identity> endpoints = Map.of();
+    private volatile @Nullable Recent recent;
 
     // Owned by the health thread.
     private final LinkRates rates = new LinkRates();
@@ -87,6 +93,7 @@ public final class LinkHealth {
         endpoints = identities;
         monitor.apply(watched, next.stream().map(LinkPlans::of).toList(), zones);
         links = next;
+        recent = null;
         loop.execute(this::sampleWhileNeeded);
     }
 
@@ -110,14 +117,32 @@ public final class LinkHealth {
         }
     }
 
-    /** Replaces the set of drained links. */
-    public void setDrained(Set<String> drained) {
+    /** Replaces the set of drained links. {@code why} gives the cause of the change of a link, for its event. */
+    public void setDrained(Set<String> drained, UnaryOperator<String> why) {
         monitor.withLinks(
-                monitored -> override(
-                        monitored,
-                        new LinkMonitor.Overrides(
-                                drained, overrides.drill(), overrides.failed(), overrides.failingProbes())),
+                monitored -> {
+                    for (Link link : links) {
+                        recordDrain(link.name(), drained.contains(link.name()), why);
+                    }
+                    return override(
+                            monitored,
+                            new LinkMonitor.Overrides(
+                                    drained, overrides.drill(), overrides.failed(), overrides.failingProbes()));
+                },
                 false);
+    }
+
+    private void recordDrain(String link, boolean drained, UnaryOperator<String> why) {
+        if (drained != overrides.drained().contains(link)) {
+            List<Cause> causes = List.of(Cause.seen(why.apply(link)));
+            record(
+                    Kind.ADMIN_CHANGED,
+                    link,
+                    drained ? "READY" : "DRAINING",
+                    drained ? "DRAINING" : "READY",
+                    causes,
+                    NanoClock.now());
+        }
     }
 
     /** Replaces what a drill does to links; the arguments are those of {@link LinkMonitor.Overrides}. */
@@ -131,12 +156,26 @@ public final class LinkHealth {
     private boolean override(LinkMonitor monitored, LinkMonitor.Overrides next) {
         overrides = next;
         monitored.setOverrides(next);
+        recent = null;
         return true;
     }
 
     /** All links, in the order of the configuration. */
     public List<LinkStatus> status() {
         return links.isEmpty() ? List.of() : monitor.withLinks(this::status, List.of());
+    }
+
+    /** The status of a link within the last half second, for metrics; null for an unknown link. */
+    public @Nullable LinkStatus recent(String link) {
+        Recent last = recent;
+        if (last == null || NanoClock.now() - last.readNanos() >= RECENT_NANOS) {
+            last = new Recent(
+                    NanoClock.now(),
+                    status().stream()
+                            .collect(Collectors.toMap(status -> status.link().name(), status -> status)));
+            recent = last;
+        }
+        return last.byLink().get(link);
     }
 
     /** What the loss of links would do now, at the peak of the last 24 hours. */
@@ -235,7 +274,7 @@ public final class LinkHealth {
         };
     }
 
-    private List<ZoneLinkStatus> zonesOf(String pool) {
+    List<ZoneLinkStatus> zonesOf(String pool) {
         return monitor.withLinks(LinkMonitor::status, List.<ZoneLinkStatus>of()).stream()
                 .filter(zone -> zone.pool().equals(pool))
                 .toList();

@@ -10,11 +10,17 @@ import org.jspecify.annotations.NullMarked;
  * @param zones each as POOL/ZONE
  * @param remaining empty if the zones would have no link left
  * @param peakBitsPerSecond the recent peak of the traffic that the remaining links would carry
+ * @param formerPeakBitsPerSecond the recent peak of their own traffic
  * @param bitsPerSecond their bandwidth; 0 if there are none, or if one of them has no configured bandwidth
  */
 @NullMarked
 public record LinkLoss(
-        List<String> zones, List<String> remaining, boolean sent, long peakBitsPerSecond, long bitsPerSecond) {
+        List<String> zones,
+        List<String> remaining,
+        boolean sent,
+        long peakBitsPerSecond,
+        long formerPeakBitsPerSecond,
+        long bitsPerSecond) {
 
     /** The peak as a part of the bandwidth; NaN without a bandwidth. */
     public double load() {
@@ -26,12 +32,15 @@ public record LinkLoss(
         return remaining.isEmpty() ? peakBitsPerSecond > 0 : load() > 1;
     }
 
+    public String describeZones() {
+        return "zone " + zones.get(0) + (zones.size() > 1 ? " (and " + (zones.size() - 1) + " more)" : "");
+    }
+
     /** Completes a sentence such as "without line-1, ...". */
     public String describe() {
         String peak = BitRate.format(peakBitsPerSecond) + "/s " + (sent ? "sent" : "received");
         if (remaining.isEmpty()) {
-            String more = zones.size() > 1 ? " and " + (zones.size() - 1) + " more" : "";
-            return "zone " + zones.get(0) + more + " would have no link for a peak of " + peak;
+            return describeZones() + " would have no link for a peak of " + peak;
         }
         String carry = String.join(" and ", remaining) + " would carry a peak of " + peak;
         return bitsPerSecond == 0

@@ -61,6 +61,7 @@ public final class NodeHealth implements AutoCloseable {
     private final Monitor monitor;
     private final Alarms alarms;
     private final LinkHealth links;
+    private final LinkDrill linkDrill;
     private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
     private final Consumer<Path> forgetting = this::forgetTrust;
     private final DrilledMembers drilled = new DrilledMembers();
@@ -83,6 +84,8 @@ public final class NodeHealth implements AutoCloseable {
         alarms = new Alarms(NanoClock::now, seed, WallClock.source(), this::pools);
         monitor.journal().listen(alarms);
         links = new LinkHealth(monitor, loop.loop());
+        linkDrill = new LinkDrill(links);
+        monitor.journal().listen(linkDrill);
         openProblems.add(links::isOpen);
         trackProblems(event -> false);
         shown = Standing.of(List.of(), NanoClock.now());
@@ -224,16 +227,18 @@ public final class NodeHealth implements AutoCloseable {
         shown = read();
     }
 
-    /** Fails the endpoints of a plan. The other arguments are those of {@link InjectedFailure}. */
+    /** Fails the endpoints and links of a plan. The other arguments are those of {@link InjectedFailure}. */
     public synchronized void setDrill(DrillPlan plan, boolean standBy, Consumer<String> onRealFailure) {
         drilled.follow(plan);
         boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
         monitor.setDrill(new InjectedFailure(plan.name(), byProbes, standBy, drilled::contains, onRealFailure));
+        linkDrill.start(plan, onRealFailure);
         shown = read();
     }
 
-    /** Returns the endpoints of the drill. */
+    /** Returns the endpoints and links of the drill. */
     public synchronized void endDrill() {
+        linkDrill.end();
         monitor.setDrill(null);
         drilled.follow((DrillPlan) null);
         shown = read();

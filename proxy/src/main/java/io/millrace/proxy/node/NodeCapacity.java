@@ -90,7 +90,12 @@ public final class NodeCapacity {
 
     private WhatIf whatIf(List<PoolState> pools, @Nullable AnswerTable answers) {
         CapacityConfig capacity = config();
-        return new WhatIf(new Situation(pools, answers, capacity, tracker.demand(capacity.demands())));
+        return new WhatIf(new Situation(
+                pools,
+                answers,
+                capacity,
+                tracker.demand(capacity.demands()),
+                node.health().links().headroom()));
     }
 
     /** Runs the N-1 check now. */

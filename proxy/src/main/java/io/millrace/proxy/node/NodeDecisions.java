@@ -9,6 +9,7 @@ import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.decision.AddressVotes;
 import io.millrace.proxy.decision.Decisions;
 import io.millrace.proxy.decision.DrillRecords;
+import io.millrace.proxy.decision.LinkDrains;
 import io.millrace.proxy.decision.PoolHolds;
 import io.millrace.proxy.decision.PoolOverrides;
 import io.millrace.proxy.decision.StateDirectory;
@@ -34,6 +35,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
     private final Decisions decisions;
     private final PoolOverrides overrides;
     private final PoolHolds holds;
+    private final LinkDrains linkDrains;
     private final TrafficOverrides trafficOverrides;
     private final TrafficHolds trafficHolds;
     private final AddressVotes votes;
@@ -47,6 +49,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
         decisions.defaultScope(defaultScope(config));
         overrides = new PoolOverrides(decisions, health);
         holds = new PoolHolds(decisions, health, overrides);
+        linkDrains = new LinkDrains(decisions, health.links());
         trafficOverrides = new TrafficOverrides(decisions);
         trafficHolds = new TrafficHolds(decisions);
         votes = new AddressVotes(decisions);
@@ -86,6 +89,10 @@ public final class NodeDecisions implements NodePart<Decisions> {
 
     public PoolHolds holds() {
         return holds;
+    }
+
+    public LinkDrains linkDrains() {
+        return linkDrains;
     }
 
     public TrafficOverrides trafficOverrides() {

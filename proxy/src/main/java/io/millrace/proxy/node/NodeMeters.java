@@ -92,6 +92,7 @@ final class NodeMeters {
         endpoints.update(snapshot.pools().all());
         sessions.forEach((pool, tables) ->
                 tables.forEach(table -> want(wanted, table, meters -> addSessions(meters, pool, table))));
+        wanted.putAll(LinkHealthMetrics.of(decided.links()));
         if (gtmOrNull != null) {
             wanted.putAll(GtmMetrics.of(gtmOrNull));
         }

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -56,7 +55,7 @@ public final class IcmpEcho {
                 socket.bind(new InetSocketAddress(binding.source(), 0));
             }
             socket.connect(new InetSocketAddress(destination, 0));
-            int token = ThreadLocalRandom.current().nextInt();
+            int token = (int) NanoClock.now();
             socket.write(request(ipv6, token), 0, HEADER_BYTES);
             return awaitReply(socket, ipv6, token, waitMillis);
         } catch (IOException noRouteOrInterface) {

@@ -52,6 +52,7 @@ public final class EveryMeter implements AutoCloseable {
                     affinity: { table: { on: source } }
                     zones: [ { name: a, endpoints: [ "%2$s" ] } ]
                   - name: new
+                    via: line
                     upstream-protocol: h2
                     tls: { certificate: %1$s/a.pem, key: %1$s/a.key, ca: %1$s/a.pem }
                     zones: [ { name: a, endpoints: [ "%2$s" ] } ]

@@ -67,6 +67,7 @@ public final class Reporter {
                         .map(listener -> listener(listener, figures))
                         .toList(),
                 pools(figures),
+                LinkReport.ofOrNull(node),
                 overrides(),
                 holds(),
                 StateReport.of(node.decisions().directory()),

@@ -15,6 +15,9 @@ public record StatusReport(
         List<ListenerReport> listeners,
         List<PoolReport> pools,
 
+        @JsonPropertyDescription("Missing for a node without links")
+        List<LinkReport> links,
+
         @JsonPropertyDescription("Runtime overrides of the configuration")
         List<OverrideReport> overrides,
 

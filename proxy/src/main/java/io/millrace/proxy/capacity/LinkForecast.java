@@ -1,0 +1,91 @@
+package io.millrace.proxy.capacity;
+
+import io.millrace.proxy.capacity.Prediction.Destination;
+import io.millrace.proxy.capacity.Prediction.Shortfall;
+import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.health.LinkHeadroom;
+import io.millrace.proxy.health.LinkLoss;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Predicts the load on the links that remain after some losses. Pure. */
+@NullMarked
+final class LinkForecast {
+
+    private final LinkHeadroom headroom;
+    private final Set<String> lost = new LinkedHashSet<>();
+    private final List<LinkLoss> results;
+
+    LinkForecast(LinkHeadroom headroom, Collection<? extends DrillTarget> losses) {
+        this.headroom = headroom;
+        for (DrillTarget loss : losses) {
+            if (loss instanceof DrillTarget.Link link) {
+                lost.add(link.name());
+            }
+        }
+        results = lost.isEmpty() ? List.of() : headroom.without(lost);
+    }
+
+    /** The zones that would have no link left. Their pools fail over as if the zones were lost. */
+    List<DrillTarget> cutOffZones() {
+        List<DrillTarget> zones = new ArrayList<>();
+        for (LinkLoss result : results) {
+            for (String zone : result.remaining().isEmpty() ? result.zones() : List.<String>of()) {
+                int slash = zone.indexOf('/');
+                zones.add(new DrillTarget.Zone(zone.substring(0, slash), zone.substring(slash + 1)));
+            }
+        }
+        return zones;
+    }
+
+    /** Lists the links that take over. */
+    void predict(Outcome outcome) {
+        for (LinkLoss result : results) {
+            if (!result.remaining().isEmpty()) {
+                add(result, outcome);
+            }
+        }
+    }
+
+    /** Lists the links that are in use now. */
+    void present(Outcome outcome) {
+        headroom.present().forEach(result -> add(result, outcome));
+    }
+
+    private static void add(LinkLoss result, Outcome outcome) {
+        double now = (double) result.formerPeakBitsPerSecond();
+        double after = (double) result.peakBitsPerSecond();
+        Workload capacity = bandwidth((double) result.bitsPerSecond());
+        Destination links = new Destination(
+                "link " + String.join(" + ", result.remaining()),
+                false,
+                after > 0 ? now / after : 1,
+                1,
+                Utilization.growth(now, after),
+                bandwidth(now),
+                bandwidth(after),
+                capacity,
+                capacity == null ? null : (Double) result.load(),
+                null);
+        if (outcome.links.contains(links)) {
+            return;
+        }
+        outcome.links.add(links);
+        Shortfall overload = Utilization.overload(links.name(), links);
+        if (overload != null) {
+            outcome.add(overload);
+        } else if (capacity == null || after == 0) {
+            outcome.undecided();
+        }
+    }
+
+    private static @Nullable Workload bandwidth(double bitsPerSecond) {
+        return bitsPerSecond > 0 ? new Workload(null, null, bitsPerSecond) : null;
+    }
+}

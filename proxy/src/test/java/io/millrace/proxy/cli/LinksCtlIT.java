@@ -1,0 +1,158 @@
+package io.millrace.proxy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.admin.AdminNode;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Links in {@code ctl}, in the capacity check and in drills. The links are loopback source addresses. */
+class LinksCtlIT {
+
+    private static final String SETUP = """
+            node: { name: test, workers: 1, state-dir: state }
+            admin: { bind: 127.0.0.1:0 }
+            links:
+              - { name: line-1, source: [ 127.0.0.2 ], bandwidth: 100kbit, hold-down: 0s%s }
+              - { name: line-2, source: [ 127.0.0.3 ], bandwidth: 100kbit }
+              - { name: vpn, source: [ 127.0.0.4 ] }
+            listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: erp } ]
+            pools:
+              - name: erp
+                zones: [ { name: dc, via: { primary: [ line-1, line-2 ], backup: [ vpn ] }, endpoints: [ "%s" ] } ]
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private RecordingBackend backend;
+    private AdminNode node;
+
+    @BeforeEach
+    void startBackend() throws IOException {
+        backend = RecordingBackend.start(BackendScript.ok("x".repeat(100_000)));
+    }
+
+    private void start(String keysOfLine1) throws Exception {
+        node = AdminNode.start(directory, SETUP.formatted(keysOfLine1, backend.address()));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        node.close();
+        backend.close();
+    }
+
+    @Test
+    void aDrainMovesToTheBackupAndSurvivesARestart() throws Exception {
+        start("");
+        assertThat(run(2, "ctl drain line-3")).contains("did you mean line-");
+        assertThat(run(2, "ctl maintain line-1")).contains("is a link");
+        assertThat(run(1, "ctl restore line-1")).contains("there is no override");
+        assertThat(run(0, "ctl drain line-1 --reason splice")).containsPattern("line-1 .*drained +0 of 1");
+        run(0, "ctl drain link:line-2");
+        assertThat(run(0, "ctl drain vpn --for 1h")).contains("warning: zone erp/dc has no other link");
+        run(0, "ctl ready vpn");
+
+        node.close();
+        start("");
+        assertThat(activeLinks()).containsOnly("vpn");
+        assertThat(run(0, "ctl status"))
+                .contains("zone erp/dc uses its backup links")
+                .containsPattern("link line-1: draining, by .*: splice");
+        run(0, "ctl restore line-1");
+        assertThat(activeLinks()).containsOnly("line-1");
+    }
+
+    @Test
+    void aLinkFollowsItsOwnCheck() throws Exception {
+        try (RecordingBackend router = RecordingBackend.start(BackendScript.ok(""))) {
+            start(", health-check: { type: tcp, address: 127.0.0.1, port: " + router.port()
+                    + ", interval: 50ms, timeout: 10s }");
+            router.refuse();
+            Await.until("line-1 is down", () -> run(0, "ctl status").contains("link line-1: DOWN (check of 127.0.0.1"));
+            assertThat(activeLinks()).containsOnly("line-2");
+            router.comeBack();
+            Await.until("line-1 is back", () -> activeLinks().contains("line-1"));
+        }
+    }
+
+    @Test
+    void aDrillTakesALinkOutAndReturnsIt() throws Exception {
+        start("");
+        node.change("/drills/start", "{\"plan\": \"" + plan() + "\"}");
+        assertThat(activeLinks()).containsOnly("line-2");
+        node.change("/drills/stop", "{}");
+        assertThat(activeLinks()).containsOnly("line-1", "line-2");
+    }
+
+    @Test
+    @Tag("lab")
+    void tooMuchLoadForOneLineWarnsAndRefusesADrill() throws Exception {
+        start("");
+        String address = node.json("/status").at("/listeners/0/addresses/0").asText();
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
+            Await.until("the alarm", () -> {
+                try {
+                    client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                return run(0, "ctl events").contains("link line-1");
+            });
+        }
+        assertThat(run(0, "ctl status")).containsPattern("if link line-1 fails, line-2 would carry .* received");
+        assertThat(node.json("/capacity").toString()).contains("link line-2 would be overloaded");
+        Path plan = Files.writeString(directory.resolve("plan.yaml"), plan());
+        assertThat(run(1, "drill run " + plan)).contains("link line-2 would be overloaded");
+        assertThat(run(0, "ctl drain line-1")).contains("warning: without line-1, line-2 would carry");
+    }
+
+    private static String plan() {
+        return "{ name: cut, fail: [ { link: line-1 } ], duration: 1m }";
+    }
+
+    private List<String> activeLinks() {
+        List<String> active = new ArrayList<>();
+        try {
+            for (JsonNode link : node.json("/links").path("links")) {
+                if (link.at("/zones/0/active").asBoolean()) {
+                    active.add(link.path("name").asText());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return active;
+    }
+
+    private String run(int exitCode, String arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        String line =
+                arguments + " --address 127.0.0.1:" + node.admin().address().getPort();
+        assertThat(Commands.execute(writer, writer, line.split(" ", -1)))
+                .as("%s", output)
+                .isEqualTo(exitCode);
+        return output.toString();
+    }
+}
