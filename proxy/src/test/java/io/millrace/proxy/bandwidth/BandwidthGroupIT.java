@@ -72,6 +72,23 @@ class BandwidthGroupIT {
         }
     }
 
+    @Test
+    void aTunnelStaysInItsGroup() throws Exception {
+        String upgrade = "Connection: upgrade\r\nUpgrade: echo\r\n\r\n";
+        try (RecordingBackend backend = RecordingBackend.start(connection -> {
+                    connection.requestOrNull();
+                    connection.send("HTTP/1.1 101 Switching Protocols\r\n" + upgrade);
+                    BackendScript.echo().serve(connection);
+                });
+                TestNode node =
+                        TestNode.start(group("4Mbit") + Setup.http(List.of(JOINS), List.of(), backend.address()));
+                RawClient client = node.connect()) {
+            assertThat(client.exchange("GET / HTTP/1.1\r\nHost: a\r\n" + upgrade).status()).isEqualTo(101);
+            assertThat(client.send(BODY).readExactly(BODY.length())).asString(StandardCharsets.ISO_8859_1).isEqualTo(BODY);
+            assertThat(node.meter("millrace.bandwidth.bytes")).isGreaterThan(2.0 * BODY.length());
+        }
+    }
+
     /** At 8 kbit/s the response would take a minute. */
     @Test
     void aReloadReleasesAnOpenConnection() throws Exception {

@@ -2,6 +2,9 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion.VersionFlag;
 import io.millrace.gtm.model.AccessPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -105,6 +108,19 @@ class NamedNetworksTest {
                 .asString()
                 .startsWith("t.yaml:3:")
                 .contains(message);
+    }
+
+    @Test
+    void theSchemaAcceptsNamesAndBandwidthGroups() {
+        String text = NETWORKS
+                + LISTENER.formatted("access: { allow: [ office, 10.0.0.1 ], deny: cafe }, bandwidth-group: g")
+                + "pools: [ { name: p, zones: [ { name: a, network: eu, endpoints: [ '10.1.0.1:80' ] } ] } ]\n"
+                + "bandwidth-groups: [ { name: g, rate: 1.5 Gbit/s } ]\n";
+        assertThat(valid(text).warnings()).isEmpty();
+        assertThat(JsonSchemaFactory.getInstance(VersionFlag.V202012)
+                        .getSchema(ConfigSchema.json())
+                        .validate(text, InputFormat.YAML))
+                .isEmpty();
     }
 
     @Test
