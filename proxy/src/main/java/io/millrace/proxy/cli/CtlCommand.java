@@ -92,6 +92,10 @@ final class CtlCommand {
             lines.add(Line.plain(""));
         }
         lines.addAll(Tables.listeners(status.path("listeners")));
+        if (!status.path("bandwidthGroups").isEmpty()) {
+            lines.add(Line.plain(""));
+            lines.addAll(Tables.bandwidthGroups(status.path("bandwidthGroups")));
+        }
         return lines;
     }
 

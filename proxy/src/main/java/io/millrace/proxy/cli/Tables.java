@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.BitRate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,6 +43,23 @@ final class Tables {
                     listener.path("exchanges").asLong(),
                     listener.path("failures").asLong(),
                     Words.millis(listener.at("/latency/p99Millis")));
+        }
+        return table.lines();
+    }
+
+    static List<Line> bandwidthGroups(JsonNode groups) {
+        TextTable table = new TextTable("BANDWIDTH GROUP", "RATE", "LISTENERS", "IN", "OUT", "THROTTLED", "DROPPED");
+        for (JsonNode group : groups) {
+            table.add(
+                    Tone.PLAIN,
+                    group.path("name").asText(),
+                    BitRate.format(group.path("bitsPerSecond").asLong()),
+                    Words.list(group.path("listeners")),
+                    Words.bytes(group.path("bytesIn")),
+                    Words.bytes(group.path("bytesOut")),
+                    group.path("throttledIn").asLong()
+                            + group.path("throttledOut").asLong(),
+                    group.path("droppedDatagrams").asLong());
         }
         return table.lines();
     }

@@ -83,8 +83,12 @@ class BandwidthGroupIT {
                 TestNode node =
                         TestNode.start(group("4Mbit") + Setup.http(List.of(JOINS), List.of(), backend.address()));
                 RawClient client = node.connect()) {
-            assertThat(client.exchange("GET / HTTP/1.1\r\nHost: a\r\n" + upgrade).status()).isEqualTo(101);
-            assertThat(client.send(BODY).readExactly(BODY.length())).asString(StandardCharsets.ISO_8859_1).isEqualTo(BODY);
+            assertThat(client.exchange("GET / HTTP/1.1\r\nHost: a\r\n" + upgrade)
+                            .status())
+                    .isEqualTo(101);
+            assertThat(client.send(BODY).readExactly(BODY.length()))
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .isEqualTo(BODY);
             assertThat(node.meter("millrace.bandwidth.bytes")).isGreaterThan(2.0 * BODY.length());
         }
     }

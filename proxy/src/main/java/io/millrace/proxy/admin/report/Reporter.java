@@ -67,6 +67,7 @@ public final class Reporter {
                         .map(listener -> listener(listener, figures))
                         .toList(),
                 pools(figures),
+                BandwidthGroupReport.of(inForce.listeners()),
                 LinkReport.ofOrNull(node),
                 overrides(),
                 holds(),

@@ -15,6 +15,9 @@ public record StatusReport(
         List<ListenerReport> listeners,
         List<PoolReport> pools,
 
+        @JsonPropertyDescription("Bandwidth groups that have a listener")
+        List<BandwidthGroupReport> bandwidthGroups,
+
         @JsonPropertyDescription("Missing for a node without links")
         List<LinkReport> links,
 
