@@ -24,7 +24,7 @@ public record LinkReport(
         @JsonPropertyDescription("Over all zones; partial if it has failed towards some and is up towards others")
         LinkStatus.State state,
 
-        @JsonPropertyDescription("Why it is not up") @Nullable
+        @JsonPropertyDescription("Why it is not up; missing otherwise") @Nullable
         String cause,
 
         boolean drained,
@@ -44,10 +44,10 @@ public record LinkReport(
         long peakReceived,
         long connections,
 
-        @JsonPropertyDescription("Peak load of the remaining links if this one failed; 1 is their bandwidth") @Nullable
+        @JsonPropertyDescription("Peak divided by the bandwidth left if this link failed; may be missing") @Nullable
         Double loadIfLost,
 
-        @JsonPropertyDescription("Present while the remaining links could not carry the load") @Nullable
+        @JsonPropertyDescription("Missing while the remaining links could carry the load") @Nullable
         String warning,
 
         List<LinkToZone> zones) {
@@ -71,7 +71,7 @@ public record LinkReport(
             @JsonPropertyDescription("Whether a drill has taken it out")
             boolean drilled,
 
-            @JsonPropertyDescription("Why it is not up") @Nullable
+            @JsonPropertyDescription("Why it is not up; missing otherwise") @Nullable
             String cause,
 
             @JsonPropertyDescription("Time until traffic returns; missing unless it is in hold-down") @Nullable
