@@ -124,8 +124,8 @@ final class DrillRollbackIT {
     }
 
     @Test
-    void aKilledNodeResumesTheDrillAndEndsItWithoutTheNodeThatStartedIt() throws IOException {
-        startDrill(1, "restart", "15s");
+    void aNodeThatIsKilledAndRestartedEndsTheDrillWithoutTheNodeThatStartedIt() throws IOException {
+        startDrill(1, "restart", "10s");
         awaitLog(2, "DRILL_STARTED", "restart");
         lab.kill(2);
 

@@ -3,7 +3,6 @@ package io.millrace.proxy.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** The admin API's drills and previews as lines for an operator. */
@@ -134,8 +133,8 @@ final class DrillLines {
     }
 
     private static String time(long seconds) {
-        return seconds < 3600
-                ? String.format(Locale.ROOT, "%d:%02d", seconds / 60, seconds % 60)
-                : String.format(Locale.ROOT, "%d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60);
+        String hours = seconds < 3600 ? "" : seconds / 3600 + "h";
+        String minutes = seconds / 60 % 60 == 0 ? "" : seconds / 60 % 60 + "m";
+        return hours + minutes + (seconds > 0 && seconds % 60 == 0 ? "" : seconds % 60 + "s");
     }
 }

@@ -21,33 +21,35 @@ public final class DrillPlanReader {
 
     private static final int MAX_TARGETS = 256;
 
-    static final Key<String> POOL = Key.optional("pool", Scalars.name("a pool"), "all", "The pool of the target");
-    static final Key<String> ZONE = Key.optional("zone", Scalars.name("a zone"), "none", "The zone to fail");
+    static final Key<String> POOL =
+            Key.optional("pool", literal(Scalars.name("a pool")), "all", "The pool of the target");
+    static final Key<String> ZONE = Key.optional("zone", literal(Scalars.name("a zone")), "none", "The zone to fail");
     static final Key<InetSocketAddress> ENDPOINT =
-            Key.optional("endpoint", Addresses.endpoint(), "none", "The endpoint to fail");
-    static final Key<String> ADDRESS_POOL =
-            Key.optional("address-pool", Scalars.name("an address pool"), "none", "The DNS address pool to fail");
-    static final Key<String> LINK = Key.optional("link", Scalars.name("a link"), "none", "The link to fail");
+            Key.optional("endpoint", literal(Addresses.endpoint()), "none", "The endpoint to fail");
+    static final Key<String> ADDRESS_POOL = Key.optional(
+            "address-pool", literal(Scalars.name("an address pool")), "none", "The DNS address pool to fail");
+    static final Key<String> LINK = Key.optional("link", literal(Scalars.name("a link")), "none", "The link to fail");
     private static final List<Key<?>> TARGET_KEYS = List.of(ZONE, POOL, ENDPOINT, ADDRESS_POOL, LINK);
 
-    private static final Key<Double> ERROR_RATE =
-            Key.required("error-rate", Portions.finePercent(), "Share of failed requests above which the drill ends");
-    private static final Key<Duration> WINDOW =
-            Key.withDefault("window", Scalars.duration("1s", "10m"), "10s", "Time over which the rate is taken");
+    private static final Key<Double> ERROR_RATE = Key.required(
+            "error-rate", literal(Portions.finePercent()), "Share of failed requests above which the drill ends");
+    private static final Key<Duration> WINDOW = Key.withDefault(
+            "window", literal(Scalars.duration("1s", "10m")), "10s", "Time over which the rate is taken");
 
     private static final Key<Duration> DETECTED = timeLimit("detected-within");
     private static final Key<Duration> MOVED = timeLimit("traffic-moved-within");
     private static final Key<Duration> RETURNED = timeLimit("traffic-returned-within");
-    private static final Key<Integer> FAILED_REQUESTS =
-            Key.optional("failed-requests", Scalars.whole(0, 1_000_000_000), "none", "Most requests that may fail");
+    private static final Key<Integer> FAILED_REQUESTS = Key.optional(
+            "failed-requests", literal(Scalars.whole(0, 1_000_000_000)), "none", "Most requests that may fail");
 
-    private static final Key<String> NAME = Key.withDefault("name", Scalars.name("a drill"), "drill", "For events");
+    private static final Key<String> NAME =
+            Key.withDefault("name", literal(Scalars.name("a drill")), "drill", "For events");
     private static final Key<List<Located<Values>>> FAIL =
             Key.required("fail", ListType.of("targets", new Section(TARGET_KEYS), 1, MAX_TARGETS), "What fails");
     static final Key<DrillPlan.Depth> DEPTH =
-            Key.withDefault("depth", Scalars.oneOf(DrillPlan.Depth.class), "state", "How the targets fail");
+            Key.withDefault("depth", literal(Scalars.oneOf(DrillPlan.Depth.class)), "state", "How the targets fail");
     private static final Key<Duration> DURATION =
-            Key.withDefault("duration", Scalars.duration("1s", "72h"), "5m", "When the drill ends by itself");
+            Key.withDefault("duration", literal(Scalars.duration("1s", "72h")), "5m", "When the drill ends by itself");
     private static final Key<Values> ABORT =
             Key.optional("abort", new Section(List.of(ERROR_RATE, WINDOW)), "none", "When the drill ends early");
     private static final Key<Values> EXPECT =
@@ -67,8 +69,13 @@ public final class DrillPlanReader {
         }
     }
 
+    /** The author of a plan may not be allowed to know the node's environment variables. */
+    private static <T> ScalarType<T> literal(ScalarType<T> type) {
+        return type.expanding(Variables.Scope.NOWHERE);
+    }
+
     private static Key<Duration> timeLimit(String name) {
-        return Key.optional(name, Scalars.duration("1ms", "24h"), "none", "Longest time that passes");
+        return Key.optional(name, literal(Scalars.duration("1ms", "24h")), "none", "Longest time that passes");
     }
 
     /** The text of a plan file. */
@@ -90,14 +97,14 @@ public final class DrillPlanReader {
     }
 
     /**
-     * Reads a plan. It sees no environment variables, because its author may not be allowed to know the node's.
+     * Reads a plan.
      *
      * @param names what the targets must be among; null to accept any
      */
     public static DrillPlan read(String fileName, String text, @Nullable DrillNames names) throws InvalidPlanException {
         Reading reading = new Reading(fileName, Map.of());
         boolean fits = names == null || fits(text, reading);
-        Node root = fits ? YamlTree.parseOrNull(text, reading) : null;
+        Node root = fits ? YamlTree.parseOrNull(text, ROOT, reading) : null;
         Values plan = root == null ? null : ROOT.read(root, "", reading);
         if (plan == null) {
             throw new InvalidPlanException(reading);

@@ -43,9 +43,14 @@ final class YamlTree {
 
     /** The root node; null when there is none, in which case the reading knows why. */
     static Node parseOrNull(String text, Reading reading) {
+        return parseOrNull(text, ConfigSpec.ROOT, reading);
+    }
+
+    /** The same for another kind of file. The message for an empty one names the keys of {@code expected}. */
+    static Node parseOrNull(String text, Section expected, Reading reading) {
         try {
             BoundedParser parser = parser(text);
-            Node root = onlyDocumentOrNull(new CompactComposer(SETTINGS, parser), reading);
+            Node root = onlyDocumentOrNull(new CompactComposer(SETTINGS, parser), expected, reading);
             boolean mayMerge = root != null && text.contains("<<");
             return mayMerge && !MergeKeys.resolve(root, parser.nodes, reading) ? null : root;
         } catch (TooMuch tooMuch) {
@@ -83,7 +88,7 @@ final class YamlTree {
     }
 
     /** Empty documents, such as the one after a final {@code ---}, do not count. */
-    private static Node onlyDocumentOrNull(Composer documents, Reading reading) {
+    private static Node onlyDocumentOrNull(Composer documents, Section expected, Reading reading) {
         Node root = null;
         while (documents.hasNext()) {
             Node document = documents.next();
@@ -97,7 +102,7 @@ final class YamlTree {
             root = document;
         }
         if (root == null) {
-            reading.refuseFile("is empty (expected: " + ConfigSpec.ROOT.expected() + ")");
+            reading.refuseFile("is empty (expected: " + expected.expected() + ")");
         }
         return root;
     }

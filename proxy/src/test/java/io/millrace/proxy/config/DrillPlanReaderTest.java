@@ -83,13 +83,18 @@ final class DrillPlanReaderTest {
             { fail: { zone: zone-a }, duration: 0s }          | 1:37: duration: out of range               | 1s..72h
             { fail: { zone: zone-a }, depth: probe }          | 1:9: fail: pool web has no health check    | depth: state
             { fail: { address-pool: singapore }, depth: probe } | 1:9: fail: address pool singapore has no | depth: state
-            fail: [ { zone: "${HOME}" } ]                     | 1:17: fail[0].zone:                        | HOME
+            fail: [ { zone: "${HOME}" } ]                     | 1:17: fail[0].zone:                        | not expanded
             fail: [ { zone: zone-a ]                          | 1:24:                                      | YAML
             """)
     void reportsAMistakeWithLineAndColumn(String plan, String start, String hint) {
         assertThatThrownBy(() -> read(plan))
                 .hasMessageStartingWith("plan.yaml:" + start)
                 .hasMessageContaining(hint);
+    }
+
+    @Test
+    void anEmptyPlanNamesItsKeys() {
+        assertThatThrownBy(() -> read("# nothing")).hasMessageContaining("is empty (expected: keys name, fail,");
     }
 
     @Test
