@@ -399,6 +399,9 @@ class ConsoleIT {
                 const read = Response.prototype.json;
                 Response.prototype.json = async function () {
                   const status = await read.call(this);
+                  if (!this.url.endsWith('/status')) {
+                    return status;
+                  }
                   const began = performance.now();
                   setTimeout(() => {
                     document.body.getBoundingClientRect();

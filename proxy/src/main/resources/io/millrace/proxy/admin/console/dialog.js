@@ -63,3 +63,14 @@ export class TokenDialog extends FormDialog {
     this.unlock(this.token.value.trim());
   }
 }
+
+/** Shows the warnings with which the node accepted a change. */
+export class WarningDialog extends FormDialog {
+  show(warnings) {
+    this.form.querySelector('button').hidden = true;
+    this.open('The change is in effect, with a warning', warnings.join('\n'), 'Close');
+    this.about.className = 'error';
+  }
+
+  submit() {}
+}

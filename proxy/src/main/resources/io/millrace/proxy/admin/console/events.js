@@ -24,6 +24,17 @@ const SAYINGS = {
   POOL_BACK: () => 'somebody can serve again',
   NAME_LOST: (subject) => `the name ${subject} is not found any more`,
   NAME_BACK: (subject) => `the name ${subject} is found again`,
+  DRILL_STARTED: () => 'started',
+  DRILL_ENDED: (subject, {after}) => `ended: ${after}`,
+  DRILL_ALARM: () => 'needs attention',
+  CAPACITY_SHORT: (subject) => `is short: ${subject}`,
+  CAPACITY_RESTORED: (subject) => `is sufficient again: ${subject}`,
+  LINK_DOWN: (subject) => `${subject} is down`,
+  LINK_UP: (subject) => `${subject} is up`,
+  LINK_FAILOVER: (subject) => `${subject} switched to its backup links`,
+  LINK_FAILBACK: (subject) => `${subject} switched to its primary links`,
+  LINK_CAPACITY_LOW: (subject) => `the other links could not carry the load of ${subject}`,
+  LINK_CAPACITY_OK: (subject) => `the other links could carry the load of ${subject} again`,
 };
 
 /** The same for the traffic manager, where it differs. */
@@ -75,10 +86,11 @@ class EventView {
     this.time = el('time');
     this.pool = el('b');
     this.words = el('span');
+    this.drill = el('span', {class: 'tag'});
     this.gist = el('summary');
     this.steps = el('dl');
     this.causes = el('ul');
-    this.element = el('li', {class: 'event'}, this.sign, el('p', {}, this.pool, ' ', this.words), this.time,
+    this.element = el('li', {class: 'event'}, this.sign, el('p', {}, this.pool, ' ', this.words, ' ', this.drill), this.time,
       el('details', {}, this.gist, this.causes, this.steps));
   }
 
@@ -92,6 +104,7 @@ class EventView {
     mark(this.time, 'datetime', event.at);
     mark(this.time, 'title', event.at);
     say(this.pool, event.pool);
+    say(this.drill, event.drill && !event.kind.startsWith('DRILL_') ? `drill ${event.drill}` : '');
     const sayings = event.pool.startsWith('gtm:') ? GTM_SAYINGS : SAYINGS;
     say(this.words, (sayings[event.kind] ?? ((subject) => `${event.kind} ${subject}`))(event.subject, event));
     const steps = STEPS.filter(([name]) => event.times[name] !== undefined).map(([name, words]) => [words, took(event.times[name] / 1e6)]);

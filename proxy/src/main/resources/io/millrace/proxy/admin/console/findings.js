@@ -1,5 +1,7 @@
 // What an operator has to know now, in plain words and worst first. Pure: from a picture to a list.
 
+import {capacityFindings} from './capacity.js';
+import {linkFindings} from './egress.js';
 import {MANY_FAILED} from './figures.js';
 import {gtmFindings} from './gtm.js';
 import {lasting, list, many, percent} from './words.js';
@@ -21,6 +23,8 @@ export function findingsOf(picture) {
     ...picture.unreachable.map(ofUnreachable),
     ...picture.relayed.map(ofRelayed),
     ...gtmFindings(picture.gtm),
+    ...linkFindings(picture.links),
+    ...capacityFindings(picture.capacity),
   ];
   return found.sort((one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state));
 }

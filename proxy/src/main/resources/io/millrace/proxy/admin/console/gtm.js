@@ -17,7 +17,7 @@ export function gtmFindings(gtm) {
 }
 
 /** Capitalises a first word, but not a DNS name. */
-function sentence(text) {
+export function sentence(text) {
   return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
 }
 
@@ -25,7 +25,7 @@ function setting(override) {
   return `${override.service ? 'pinned to' : 'forced'} ${override.state}`;
 }
 
-function term({until, reason, by}) {
+export function term({until, reason, by}) {
   return `${until ? `for another ${lasting((Date.parse(until) - Date.now()) / 1000)}` : 'until it is cleared'}: ${reason || 'no reason given'} (${by})`;
 }
 
@@ -79,7 +79,7 @@ function addressRow(pool, address) {
     state: override ? 'hand' : {available: address.health === 'unknown' ? 'unknown' : 'good', down: 'bad', degraded: 'warn', offline: 'hand'}[state],
     name: address.address,
     cells: [count(address.weight), address.health,
-      override ? `${setting(override)} ${term(override)}` : state === 'offline' ? 'weight 0' : address.cause],
+      override ? `${setting(override)} ${term(override)}` : state === 'offline' ? 'weight 0' : address.drilled ? 'failed by the drill' : address.cause],
     steering: override ? clearing(override)
       : forcing({pool: pool.name, address: address.address}, `${address.address} of ${pool.name}`, state !== 'available'),
   };
@@ -192,7 +192,7 @@ class PagedTable {
   }
 }
 
-class Row {
+export class Row {
   constructor({heading}, orders) {
     this.sign = sign('good');
     this.name = el(heading ? 'b' : 'span');

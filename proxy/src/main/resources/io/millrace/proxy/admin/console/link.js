@@ -108,6 +108,10 @@ export class Link {
     return (await this.request(path, {signal: AbortSignal.timeout(PATIENCE_MILLIS)})).json();
   }
 
+  async blob(path) {
+    return (await this.request(path, {signal: AbortSignal.timeout(PATIENCE_MILLIS)})).blob();
+  }
+
   async request(path, options) {
     const token = sessionStorage.getItem(TOKEN);
     const headers = {...options.headers, ...(token ? {Authorization: `Bearer ${token}`} : {})};

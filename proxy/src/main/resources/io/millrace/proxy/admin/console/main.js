@@ -1,7 +1,11 @@
 // The page of one node: what it hears becomes a picture, and the picture is shown.
 
 import {AccountView} from './account.js';
-import {TokenDialog} from './dialog.js';
+import {CapacityView} from './capacity.js';
+import {TokenDialog, WarningDialog} from './dialog.js';
+import {DrillBanner, DrillPanel, StopDialog} from './drill.js';
+import {DrillDialog} from './drill-dialog.js';
+import {EgressView} from './egress.js';
 import {EventsView} from './events.js';
 import {GtmView} from './gtm.js';
 import {History} from './history.js';
@@ -28,13 +32,31 @@ const link = new Link({
   onLocked: (wrong) => token.ask(wrong),
 });
 const token = new TokenDialog(dialogs, (word) => link.unlock(word));
+const api = {
+  get: (path) => link.get(path),
+  blob: (path) => link.blob(path),
+  async post(path, body) {
+    const response = await link.order(path, body);
+    link.askNow();
+    return response.json();
+  },
+};
+const warning = new WarningDialog(dialogs);
 const steer = new SteerDialog(dialogs, async (path, order) => {
-  await link.order(path, order);
-  link.askNow();
+  const {warnings = []} = await api.post(path, order);
+  if (warnings.length > 0) {
+    warning.show(warnings);
+  }
 });
+const newDrill = new DrillDialog(dialogs, api);
+const stopDrill = new StopDialog(dialogs, api);
 const orders = {steer: (steering) => steer.ask(steering), look: (pool) => traffic.look(pool)};
 const traffic = new TrafficView(document.getElementById('traffic'), orders);
-const gtm = new GtmView(document.getElementById('traffic'), orders, (path) => link.get(path));
-const views = [top, new NowView(orders), traffic, gtm, new EventsView(beside), new AccountView(beside, (pool, client) => link.endpointOf(pool, client))];
+const gtm = new GtmView(document.getElementById('traffic'), orders, api.get);
+const views = [top, new NowView(orders), traffic, gtm,
+  new EgressView(document.getElementById('traffic'), orders),
+  new DrillBanner(document.getElementById('drill'), (drill) => stopDrill.ask(drill)),
+  new DrillPanel(beside, api, (picture) => newDrill.ask(picture)),
+  new CapacityView(beside, api.get), new EventsView(beside), new AccountView(beside, (pool, client) => link.endpointOf(pool, client))];
 
 link.start();

@@ -33,6 +33,9 @@ export function pictureOf(report, history) {
     node: {name: report.node.name, zone: report.node.zone, seconds: report.uptimeMillis / 1000},
     totals: {...totalsOf(listeners, report.node), queries},
     gtm: report.gtm,
+    drill: report.drill,
+    capacity: report.capacity,
+    links: report.links ?? [],
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,
     listeners, pools, orders,
     zones: zonesOf(pools, orders, report.node.zone),
@@ -204,6 +207,9 @@ function standing(endpoint) {
     const word = endpoint.state === 'ready' ? 'weight 0' : WORDS[endpoint.state];
     const byHand = endpoint.configuredState !== undefined || endpoint.configuredWeight !== undefined;
     return {state: 'hand', closed: true, words: `${word}, ${byHand ? 'by hand' : 'as the file says'}`};
+  }
+  if (endpoint.drilled && endpoint.health !== 'down') {
+    return {state: 'bad', reason: 'failed by the drill', words: 'failed by the drill'};
   }
   if (endpoint.ejection !== 'none') {
     return {state: 'bad', reason: endpoint.ejectedBecause, words: `left out: ${endpoint.ejectedBecause}`};

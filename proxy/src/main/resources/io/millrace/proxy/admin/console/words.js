@@ -32,6 +32,14 @@ export function percent(part, digits = 0) {
   return `${value === 0 || value === 100 ? value : value.toFixed(digits)}${NARROW}%`;
 }
 
+const BIT_RATES = [['Gbit/s', 1e9], ['Mbit/s', 1e6], ['kbit/s', 1e3]];
+
+/** 0 bit/s, 830 kbit/s, 1.5 Gbit/s */
+export function bitRate(bitsPerSecond) {
+  const [unit, size] = BIT_RATES.find(([, least]) => bitsPerSecond >= least) ?? ['bit/s', 1];
+  return `${Number((bitsPerSecond / size).toPrecision(3))}${NARROW}${unit}`;
+}
+
 /** How long something took, exact enough to compare: 52 ms, 1.5 s, 2 min. */
 export function took(millis) {
   if (millis < 1) {

@@ -1,0 +1,97 @@
+// The N-1 check: would the rest carry the peak load if any one zone, address pool or link were lost?
+
+import {Following, el, say, sign, turn} from './dom.js';
+import {sentence} from './gtm.js';
+import {bitRate, count, list, percent, whole} from './words.js';
+
+const LOSSES_SHOWN = 8;
+const REFRESH_MILLIS = 5000;
+
+const SIGNS = {yes: 'good', unknown: 'unknown', no: 'warn'};
+const VERDICTS = {yes: 'any single loss is carried', unknown: 'not known for every loss', no: 'not every loss is carried'};
+
+const MEASURES = [
+  ['requests', (rate) => `${whole(rate)} req/s`],
+  ['connections', (open) => `${whole(open)} connections`],
+  ['bandwidth', bitRate],
+];
+
+/** The load of a zone or address pool, in the measure that comes closest to its capacity. */
+export function loadOf({loadAfter, capacity, utilization}) {
+  const measured = MEASURES.filter(([name]) => loadAfter?.[name] !== undefined);
+  const used = ([name]) => capacity?.[name] ? loadAfter[name] / capacity[name] : -1;
+  const [tightest] = measured.sort((one, other) => used(other) - used(one));
+  if (!tightest) {
+    return 'no demand known';
+  }
+  const [name, format] = tightest;
+  return used(tightest) < 0 ? format(loadAfter[name]) : `${format(loadAfter[name])}, ${percent(utilization ?? used(tightest))} of ${format(capacity[name])}`;
+}
+
+export function growthOf({growth}) {
+  return growth === undefined ? 'from idle' : `×${growth.toFixed(2)}`;
+}
+
+/** What needs attention, in the form of findings.js. */
+export function capacityFindings(capacity) {
+  const [first, ...others] = capacity?.carried === 'no' ? capacity.findings : [];
+  return first ? [{key: 'capacity', state: 'warn', what: 'Capacity is short.',
+    more: `${sentence(first)}${others.length > 0 ? ` (and ${count(others.length)} more)` : ''}.`}] : [];
+}
+
+export class CapacityView {
+  /** @param get takes a path of the admin API and promises its JSON */
+  constructor(parent, get) {
+    this.get = get;
+    this.sign = sign('unknown');
+    this.verdict = el('span');
+    this.note = el('p', {class: 'empty'});
+    const losses = el('ul');
+    this.rows = new Following(losses, () => new LossRow());
+    this.element = el('section', {id: 'capacity', class: 'panel', 'aria-labelledby': 'capacity-title', hidden: true},
+      el('header', {}, el('h2', {id: 'capacity-title'}, 'Capacity'), el('p', {class: 'pick'}, this.sign, this.verdict)), losses, this.note);
+    parent.append(this.element);
+  }
+
+  show({capacity}) {
+    this.element.hidden = !capacity;
+    if (capacity) {
+      turn(this.sign, SIGNS[capacity.carried] ?? 'unknown');
+      say(this.verdict, VERDICTS[capacity.carried]);
+      if (capacity.carried !== this.carried || Date.now() - this.fetchedAt > REFRESH_MILLIS) {
+        this.refresh();
+      }
+    }
+    this.carried = capacity?.carried;
+  }
+
+  async refresh() {
+    this.fetchedAt = Date.now();
+    try {
+      const {losses, overloads} = await this.get('capacity');
+      this.rows.show(losses.slice(0, LOSSES_SHOWN), ({name}) => name);
+      const more = losses.length > LOSSES_SHOWN ? [`millrace ctl capacity lists all ${count(losses.length)} losses.`] : [];
+      say(this.note, [...overloads.map((overload) => `${sentence(overload)}.`), 'Loads are the peak of the last 24 hours.', ...more].join(' '));
+    } catch (error) {
+      say(this.note, `This list is out of date: ${error.message}`);
+    }
+  }
+}
+
+class LossRow {
+  constructor() {
+    this.sign = sign('unknown');
+    this.name = el('b');
+    this.figure = el('span');
+    this.detail = el('p', {class: 'quiet'});
+    this.element = el('li', {class: 'loss'}, this.sign, el('p', {}, 'Without ', this.name), this.figure, this.detail);
+  }
+
+  show({name, carried, utilization, growth, findings, survivors}) {
+    turn(this.sign, SIGNS[carried] ?? 'unknown');
+    say(this.name, name);
+    say(this.figure, utilization !== undefined ? `${percent(utilization)} full` : growth !== undefined ? `load ${growthOf({growth})}` : '');
+    say(this.detail, list(findings.length > 0 ? findings
+      : survivors.map((survivor) => `${survivor.name}: ${survivor.utilization === undefined ? growthOf(survivor) : loadOf(survivor)}`)));
+  }
+}

@@ -1,0 +1,73 @@
+// Links to other data centres: their state, their load and whether the others could carry it.
+
+import {Following, el} from './dom.js';
+import {Row, sentence, term} from './gtm.js';
+import {bitRate, count, lasting, list, percent} from './words.js';
+
+const SIGNS = {up: 'good', down: 'bad', partial: 'warn', 'hold-down': 'rising'};
+
+function zoneNames(zones) {
+  return list(zones.map(({pool, zone}) => `${zone} of ${pool}`));
+}
+
+function steeringOf({name, drained, override}) {
+  const common = {title: `link ${name}`, path: `links/${encodeURIComponent(name)}`};
+  return drained
+    ? {...common, word: 'Restore', reason: 'done', body: {state: 'ready', scope: override?.scope}, about: 'Health checks will decide again.'}
+    : {...common, word: 'Drain', reason: '', body: {state: 'draining'}, expires: true, about: 'New connections use other links. Open ones continue.'};
+}
+
+/** What needs attention, in the form of findings.js. */
+export function linkFindings(links) {
+  return links.flatMap((link) => {
+    const down = link.zones.filter(({state}) => state === 'down');
+    const backedUp = link.zones.filter(({role, active}) => role === 'backup' && active);
+    return [
+      down.length > 0 && {kind: 'down', state: link.state === 'down' ? 'bad' : 'warn', what: `Link ${link.name} is down towards ${zoneNames(down)}.`,
+        more: link.cause ? `${sentence(link.cause)}.` : ''},
+      backedUp.length > 0 && {kind: 'backup', state: 'warn', what: `Backup link ${link.name} carries ${zoneNames(backedUp)}.`, more: ''},
+      link.warning && {kind: 'load', state: 'warn', what: `Losing link ${link.name} would overload the other links.`, more: `${sentence(link.warning)}.`},
+      link.drained && {kind: 'drained', state: 'hand', what: `Link ${link.name} is drained`, more: link.override ? `${term(link.override)}.` : '',
+        steering: steeringOf(link)},
+    ].filter(Boolean).map((finding) => ({key: `link ${finding.kind} ${link.name}`, ...finding}));
+  });
+}
+
+function stateOf({state, cause, drained, zones}) {
+  const holdMillis = Math.max(0, ...zones.map(({holdDownMillis}) => holdDownMillis ?? 0));
+  const roles = [...new Set(zones.map(({role}) => role))].join(' and ') || 'unused';
+  const words = {partial: 'partly down', 'hold-down': `in hold-down for ${lasting(holdMillis / 1000)}`, unknown: 'not checked yet'}[state] ?? state;
+  return `${roles}, ${drained ? 'drained' : words}${cause ? `: ${cause}` : ''}`;
+}
+
+function rowOf(link) {
+  const used = link.bandwidth ? `${percent(Math.max(link.sent, link.received) / link.bandwidth)} of ${bitRate(link.bandwidth)}, ` : '';
+  const ifLost = link.loadIfLost === undefined ? '' : `. If lost, the other links are ${percent(link.loadIfLost)} full`;
+  const sign = link.drained ? 'hand' : SIGNS[link.state] ?? 'unknown';
+  return {
+    name: link.name,
+    state: sign === 'good' && link.warning ? 'warn' : sign,
+    cells: [`${bitRate(link.sent)} sent, ${bitRate(link.received)} received`, `${used}${count(link.connections)} open`, stateOf(link) + ifLost],
+    steering: steeringOf(link),
+  };
+}
+
+export class EgressView {
+  constructor(parent, orders) {
+    const body = el('tbody');
+    this.rows = new Following(body, (row) => new Row(row, orders));
+    this.element = el('section', {id: 'links', class: 'gtm', 'aria-labelledby': 'links-title', hidden: true},
+      el('header', {}, el('h2', {id: 'links-title'}, 'Links')),
+      el('table', {class: 'flows', 'aria-labelledby': 'links-title'},
+        el('thead', {}, el('tr', {}, [['name', 'Link'], ['fact', 'Traffic'], ['fact', 'Load'], [null, 'State']]
+          .map(([kind, heading]) => el('th', {scope: 'col', class: kind}, heading)),
+        el('th', {scope: 'col', class: 'act'}, el('span', {class: 'unseen'}, 'Actions')))),
+        body));
+    parent.append(this.element);
+  }
+
+  show({links}) {
+    this.element.hidden = links.length === 0;
+    this.rows.show(links.map(rowOf), ({name}) => name);
+  }
+}
