@@ -2,7 +2,9 @@ package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.demo.DemoConfig;
+import io.millrace.proxy.demo.DemoDrill;
 import io.millrace.proxy.demo.DemoPorts;
+import io.millrace.proxy.demo.DemoTraffic;
 import io.millrace.proxy.demo.SampleSite;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -90,16 +92,28 @@ final class DemoCommand implements Callable<Integer> {
         if (read == null) {
             return ExitCode.MISUSED;
         }
-        try (SampleSite site = SampleSite.open(ports)) {
-            DemoGuide guide = new DemoGuide(file, read.config(), site.ports());
-            return Foreground.run(
-                    file, read, err, running -> guide.print(spec.commandLine().getOut()));
+        try (SampleSite site = SampleSite.open(ports);
+                DemoTraffic traffic = new DemoTraffic()) {
+            DemoGuide guide = new DemoGuide(file, read.config(), site.ports(), drillOrNull(err));
+            return Foreground.run(file, read, err, running -> {
+                guide.sampleTrafficPort().ifPresent(traffic::start);
+                guide.print(spec.commandLine().getOut());
+            });
         } catch (IOException taken) {
             FatalError.print(
                     "the sample servers cannot start: " + taken.getMessage()
                             + " (is another demo running? --control-port and --server-port choose other ports)",
                     err);
             return ExitCode.FAILED;
+        }
+    }
+
+    private DemoDrill drillOrNull(PrintWriter err) {
+        try {
+            return DemoDrill.writeBeside(file);
+        } catch (IOException unwritable) {
+            err.println("millrace: the demo has no drill, because its plan cannot be written beside " + file);
+            return null;
         }
     }
 

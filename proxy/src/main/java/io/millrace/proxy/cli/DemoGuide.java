@@ -4,18 +4,24 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.demo.DemoDrill;
 import io.millrace.proxy.demo.DemoPorts;
+import io.millrace.proxy.demo.DemoTraffic;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 
 /** What a user of the demo is told: where it listens and what to try, by the configuration that runs. */
 final class DemoGuide {
     private final Path file;
     private final Config config;
     private final DemoPorts ports;
+    private final DemoDrill drill;
 
-    DemoGuide(Path file, Config config, DemoPorts ports) {
+    /** @param drill null for none */
+    DemoGuide(Path file, Config config, DemoPorts ports, DemoDrill drill) {
+        this.drill = drill;
         this.file = file;
         this.config = config;
         this.ports = ports;
@@ -29,6 +35,7 @@ final class DemoGuide {
         printAddresses(out, http, tcp);
         printSteps(out, http, tcp);
         printRegionSteps(out);
+        printDrill(out);
         out.printf("%nEdit %s and reload it without dropping connections: kill -HUP %d%n", file, pid);
         out.printf("Press Ctrl-C to stop.%n%n");
         out.flush();
@@ -43,7 +50,7 @@ final class DemoGuide {
         }
         if (config.admin() != null) {
             String admin = "http://" + IpLiteral.textWithPort(config.admin().bind());
-            out.printf("  %-28s  web console: view status and drain zones%n", admin);
+            out.printf("  %-28s  web console: view status, drain zones and run drills%n", admin);
         }
         out.printf("  %-28s  API that stops and starts the sample zones%n%n", control());
         if (!reachesSampleServers()) {
@@ -81,6 +88,30 @@ final class DemoGuide {
         out.printf("  curl -X POST %s/regions/region-a/start; sleep 8%n", control());
         out.printf("  %-76s  # 127.0.0.2: the return%n", dig);
         out.printf("  %-76s  # 127.0.0.3: another policy%n", dig + " +subnet=203.0.113.0/24");
+    }
+
+    private void printDrill(PrintWriter out) {
+        if (drill == null || config.admin() == null || sampleTrafficPort().isEmpty()) {
+            return;
+        }
+        out.printf(
+                "%nA sample client sends %d requests a second. With both zones running, rehearse the loss of zone-a%n",
+                DemoTraffic.REQUESTS_PER_SECOND);
+        out.printf("in a drill. It takes under 30 s, rolls back by itself and writes a report with a chart:%n");
+        out.printf(
+                "  %s drill run %s --html %s --address http://%s%n",
+                LauncherPath.command(),
+                LauncherPath.quoted(drill.plan()),
+                LauncherPath.quoted(drill.report()),
+                IpLiteral.textWithPort(config.admin().bind()));
+    }
+
+    /** The port of the HTTP listener on 127.0.0.1, unless the file was edited to have none, or no sample server. */
+    OptionalInt sampleTrafficPort() {
+        String http = addressOrNull(Protocol.HTTP);
+        return http != null && http.startsWith("127.0.0.1:") && reachesSampleServers()
+                ? OptionalInt.of(Integer.parseInt(http.substring(http.indexOf(':') + 1)))
+                : OptionalInt.empty();
     }
 
     private String control() {

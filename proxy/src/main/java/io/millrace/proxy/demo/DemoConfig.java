@@ -1,11 +1,15 @@
 package io.millrace.proxy.demo;
 
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The configuration of the demo, as a user would write it. */
 public final class DemoConfig {
 
     private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:([0-9]{1,5})\\b");
+
+    /** The lines that the files of earlier versions lack. */
+    private static final Pattern CAPACITY = Pattern.compile("(?m)^ +(capacity|demand): .*\n");
 
     private DemoConfig() {}
 
@@ -38,11 +42,13 @@ public final class DemoConfig {
                     zones:
                       - name: zone-a
                         role: primary
+                        capacity: 500/s
                         endpoints:
                           - 127.0.0.1:%d
                           - { address: 127.0.0.1:%d, weight: 2 }
                       - name: zone-b
                         role: backup
+                        capacity: 500/s
                         endpoints: [ 127.0.0.1:%d, 127.0.0.1:%d ]
                   - name: web-zone-b
                     health-check: { type: http, interval: 1s, timeout: 300ms, fall: 2, fast-interval: 200ms }
@@ -57,9 +63,11 @@ public final class DemoConfig {
                     zones:
                       - name: zone-a
                         role: primary
+                        capacity: 100 connections
                         endpoints: [ 127.0.0.1:%d ]
                       - name: zone-b
                         role: backup
+                        capacity: 100 connections
                         endpoints: [ 127.0.0.1:%d ]
                 """.formatted(
                         ports.admin(),
@@ -73,7 +81,7 @@ public final class DemoConfig {
                         ports.echoServer(1));
     }
 
-    /** Whether {@code text} is what {@link #text} says for some ports, with or without the traffic manager. */
+    /** Whether {@code text} is what {@link #text} says for some ports, with or without the traffic manager and capacities. */
     public static boolean isUnedited(String text) {
         int[] ports = PORT.matcher(text)
                 .results()
@@ -85,7 +93,9 @@ public final class DemoConfig {
                 return false;
             }
             DemoPorts written = new DemoPorts(ports[1], ports[2], ports[0], ports[0], ports[3]);
-            return text.equals(text(written)) || text.equals(balancer(written));
+            return Stream.of(text(written), balancer(written))
+                    .anyMatch(own -> text.equals(own)
+                            || text.equals(CAPACITY.matcher(own).replaceAll("")));
         } catch (IllegalArgumentException noPorts) {
             return false;
         }

@@ -18,7 +18,7 @@ final class DemoRegions {
     private static final int REGION_B = 3;
 
     /** False where only 127.0.0.1 is local, as on macOS. The demo then runs without regions. */
-    private static final boolean SUPPORTED = canBind(Loopback.address(REGION_A, 0));
+    static final boolean SUPPORTED = canBind(Loopback.address(REGION_A, 0));
 
     private DemoRegions() {}
 
@@ -50,9 +50,13 @@ final class DemoRegions {
                   address-pools:
                     - name: region-a
                       addresses: [ 127.0.0.%2$d ]
+                      capacity: 1000/s
+                      demand: 200/s
                       health-check: { type: http, port: %1$d, interval: 1s }
                     - name: region-b
                       addresses: [ 127.0.0.%3$d ]
+                      capacity: 1000/s
+                      demand: 200/s
                       health-check: { type: http, port: %1$d, interval: 1s }
                   services:
                     - name: www.gtm.example.com

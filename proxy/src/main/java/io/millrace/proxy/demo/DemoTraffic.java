@@ -1,0 +1,69 @@
+package io.millrace.proxy.demo;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A sample client that sends steady requests to the demo, so that the console and a drill have traffic to measure.
+ *
+ * <p>The demo's file can be edited to point at real servers. The client stops at the first response from one of them.
+ */
+@NullMarked
+public final class DemoTraffic implements AutoCloseable {
+
+    public static final int REQUESTS_PER_SECOND = 50;
+
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Loopback.daemon("client"));
+
+    /** Starts sending to the HTTP listener on this loopback port. */
+    public void start(int port) {
+        URI target = URI.create("http://127.0.0.1:" + port + "/sample-traffic");
+        thread.execute(() -> sendUntilStopped(target));
+    }
+
+    private static void sendUntilStopped(URI target) {
+        long dueNanos = System.nanoTime();
+        while (!Thread.currentThread().isInterrupted() && send(target)) {
+            // A late request is not made up for: a burst would count as the peak demand.
+            dueNanos = Math.max(dueNanos + INTERVAL_NANOS, System.nanoTime());
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
+    }
+
+    /** Returns false if the response came from something other than a sample server or an outage. */
+    private static boolean send(URI target) {
+        try {
+            HttpURLConnection request = (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
+            request.setInstanceFollowRedirects(false);
+            request.setConnectTimeout(TIMEOUT_MILLIS);
+            request.setReadTimeout(TIMEOUT_MILLIS);
+            int status = request.getResponseCode();
+            try (InputStream body = status < 400 ? request.getInputStream() : request.getErrorStream()) {
+                if (body != null) {
+                    body.transferTo(OutputStream.nullOutputStream());
+                }
+            }
+            String server = request.getHeaderField("X-Served-By");
+            return status >= 500 || (server != null && server.startsWith("zone-"));
+        } catch (IOException listenerIsDown) {
+            return true;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,27 @@
+package io.millrace.proxy.lab;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Runs the command line from the test's classes, in a JVM that starts quickly. */
+final class CommandProcess {
+
+    private CommandProcess() {}
+
+    static ChildProcess start(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xmx256m",
+                "-Dio.netty.leakDetection.level=disabled",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.millrace.proxy.cli.Main"));
+        command.addAll(List.of(arguments));
+        return new ChildProcess(Map.of(), command.toArray(String[]::new));
+    }
+}
