@@ -66,6 +66,7 @@ final class DrillCommandIT {
 
     @Test
     void aRefusedPlanNeedsForceWhichIsAudited() throws IOException {
+        CapturedLog log = CapturedLog.attached();
         String plan = plan("fail: [ { address-pool: west } ]");
         assertThat(millrace(1, "drill", "preview", plan)).contains("would refuse this plan");
         assertThat(millrace(1, "drill", "run", plan)).contains("203.0.113.0/24", "nothing has changed");
@@ -73,7 +74,7 @@ final class DrillCommandIT {
         assertThat(millrace(0, "drill", "run", plan, "--hold", "--force", "--reason", "fire"))
                 .contains("until it is stopped", "forced by");
 
-        assertThat(CapturedLog.attached().lines())
+        assertThat(log.lines())
                 .anyMatch(line -> line.message().matches("admin: drill drill is forced, by .*fire.*203.0.113.0/24.*"));
         assertThat(millrace(0, "ctl", "status")).contains("fails address pool west");
         assertThat(millrace(1, "drill", "run", plan, "--force")).contains("one drill at a time");
