@@ -33,7 +33,9 @@ final class Shaper {
     /** The size of the bucket, as time at the full rate. */
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     /** The size of the bucket while flows wait for it, so that a late worker does not lower the rate. */
-    private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** How long after a grant its flow is expected back in the queue. */
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long DATAGRAM_BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
     /** Shorter turns cost more in packets and system calls than they gain in fairness. */
@@ -84,7 +86,7 @@ final class Shaper {
     Shaper(long bitsPerSecond, long nowNanos) {
         rate(bitsPerSecond);
         refilledNanos = nowNanos;
-        grantedNanos = nowNanos - CATCH_UP_NANOS;
+        grantedNanos = nowNanos - BUSY_NANOS;
     }
 
     /** Sets the rate and starts with a full bucket: a debt from a higher rate could block the group for a long time. */
@@ -198,7 +200,7 @@ final class Shaper {
     private void refill(long nowNanos) {
         long elapsedNanos = Math.max(0, nowNanos - refilledNanos);
         refilledNanos += elapsedNanos;
-        boolean busy = waiting() > 0 || nowNanos - grantedNanos < CATCH_UP_NANOS;
+        boolean busy = waiting() > 0 || nowNanos - grantedNanos < BUSY_NANOS;
         tokens = Math.min(tokens + bytesIn(elapsedNanos), bytesIn(busy ? CATCH_UP_NANOS : BURST_NANOS));
         datagramTokens = Math.min(datagramTokens + bytesIn(elapsedNanos) / 2, bytesIn(DATAGRAM_BURST_NANOS));
     }

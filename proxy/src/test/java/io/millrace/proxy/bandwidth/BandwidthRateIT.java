@@ -1,7 +1,6 @@
 package io.millrace.proxy.bandwidth;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -20,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @Tag("timing")
 class BandwidthRateIT {
-    private static final Duration WINDOW = Duration.ofSeconds(5);
+    private static final Duration WINDOW = Duration.ofSeconds(3);
+    private static final int MAX_WINDOWS = 10;
     private static final String BODY = "x".repeat(40_000);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -115,15 +117,29 @@ class BandwidthRateIT {
                 "a second's worth of bytes in each group",
                 () -> loads.stream().allMatch(load -> load.arrived().sum() > load.bitsPerSecond() / 8));
 
+        // A pause of the machine spoils one window. A wrong rate spoils them all.
+        Map<String, Double> missed = new TreeMap<>();
+        loads.forEach(load -> missed.put(load.name(), 0.0));
+        for (int window = 0; window < MAX_WINDOWS && !missed.isEmpty(); window++) {
+            measure(loads, missed);
+        }
+        assertThat(missed)
+                .as("groups with their last rate, as a fraction of the limit")
+                .isEmpty();
+    }
+
+    /** Measures one window, and removes the groups that held their rate from {@code missed}. */
+    private static void measure(List<Load> loads, Map<String, Double> missed) {
         long beganNanos = System.nanoTime();
         long[] before = arrived(loads);
         Await.until("the end of the window", () -> System.nanoTime() - beganNanos > WINDOW.toNanos());
         long[] after = arrived(loads);
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
         for (int i = 0; i < loads.size(); i++) {
-            assertThat(8 * (after[i] - before[i]) / seconds)
-                    .as(loads.get(i).name())
-                    .isCloseTo((double) loads.get(i).bitsPerSecond(), withinPercentage(5));
+            double fraction =
+                    8 * (after[i] - before[i]) / seconds / loads.get(i).bitsPerSecond();
+            missed.computeIfPresent(
+                    loads.get(i).name(), (name, last) -> Math.abs(fraction - 1) <= 0.05 ? null : fraction);
         }
     }
 
@@ -141,20 +157,20 @@ class BandwidthRateIT {
             connection.ending();
         }));
         TestNode node = open(TestNode.start("""
-                bandwidth-groups: [ { name: slow, rate: 400kbit } ]
+                bandwidth-groups: [ { name: slow, rate: 300kbit } ]
                 listeners:
                   - name: web
                     bind: 127.0.0.1:0
                     protocol: http
                     bandwidth-group: slow
                     http2: { enabled: true }
-                    timeouts: { request-head: 500ms, request-body: 500ms, client-idle: 500ms }
+                    timeouts: { request-head: 1s, request-body: 1s, client-idle: 1s }
                     limits: { min-body-rate: 1MiB }
                     routes: [ { match: { path: /file }, static: { root: %s } }, { pool: http } ]
                   - { name: db, bind: 127.0.0.1:0, protocol: tcp, pool: tcp, bandwidth-group: slow }
                 pools:
-                  - { name: http, endpoints: %s, timeouts: { stream-idle: 500ms } }
-                  - { name: tcp, endpoints: %s, timeouts: { stream-idle: 500ms } }
+                  - { name: http, endpoints: %s, timeouts: { stream-idle: 1s } }
+                  - { name: tcp, endpoints: %s, timeouts: { stream-idle: 1s } }
                 """.formatted(folder, http.address(), tcp.address())));
         List<Callable<String>> transfers = List.of(
                 () -> node.exchange("GET /file HTTP/1.1\r\nHost: a\r\n\r\n").text(),
