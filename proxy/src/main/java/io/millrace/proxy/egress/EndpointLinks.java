@@ -1,5 +1,6 @@
 package io.millrace.proxy.egress;
 
+import java.util.function.ObjLongConsumer;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.loop.Worker;
 import java.net.InetSocketAddress;
@@ -105,6 +106,11 @@ public final class EndpointLinks {
         if (!uses.equals(selection.published())) {
             switchTo(uses);
         }
+    }
+
+    /** Gives each link with the number of requests, connections and flows that it has carried to the endpoint. */
+    public void forEachRequestCount(ObjLongConsumer<Link> action) {
+        selection.published().keySet().forEach(path -> action.accept(path.link(), path.requests().sum()));
     }
 
     /** A link that the endpoint does not have counts as drained. */

@@ -68,6 +68,14 @@ public final class LinkLease implements SocketAccount {
         }
     }
 
+    /** Counts a request or a relayed connection for the link of {@code socket}, if it has one. */
+    public static void countRequest(TcpSocket socket) {
+        LinkLease lease = of(socket);
+        if (lease != null) {
+            lease.path.requests().increment();
+        }
+    }
+
     /** Whether the link of {@code socket} has been declared dead since it connected. */
     public static boolean isDown(TcpSocket socket) {
         LinkLease lease = of(socket);

@@ -1,5 +1,6 @@
 package io.millrace.proxy.egress;
 
+import java.util.concurrent.atomic.LongAdder;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.proxy.socket.SocketBinding;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ final class LinkPath {
 
     private final Link link;
     private final PassOver backoff = new PassOver();
+    private final LongAdder requests = new LongAdder();
     private final AtomicInteger turn = new AtomicInteger();
     private volatile List<Source> sources = List.of();
     private volatile boolean failing;
@@ -28,6 +30,11 @@ final class LinkPath {
 
     Link link() {
         return link;
+    }
+
+    /** HTTP requests, TCP connections and UDP flows. */
+    LongAdder requests() {
+        return requests;
     }
 
     PassOver backoff() {

@@ -82,6 +82,7 @@ public final class LinkedUdpSocket extends UdpLink {
             Leg leg = new Leg(new LinkLease(endpoint, path, source, worker, true));
             try {
                 leg.socket = Sockets.connectUdp(worker, endpoint.address(), source.binding(), leg);
+                path.requests().increment();
                 return leg;
             } catch (IOException e) {
                 leg.lease.release();

@@ -134,6 +134,7 @@ final class Http1Upstream extends LoneUpstream
             BackendCall carried, RequestHead requestHead, ForwardedPolicy policy, boolean trusted, Client client) {
         exchange = carried;
         joinBusy(endpoint.busy(worker));
+        LinkLease.countRequest(socket);
         headComplete = false;
         answerBegun = false;
         skippedBytes = 0;

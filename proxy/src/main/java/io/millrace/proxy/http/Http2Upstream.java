@@ -255,6 +255,7 @@ final class Http2Upstream extends SharedUpstream
             throw new IllegalStateException("no room on the connection to " + endpoint);
         }
         carrying.add(stream);
+        LinkLease.countRequest(socket);
         endpoint.sharedCounters().streams().increment();
         leaveIdle();
         if (connection.finishing()) {

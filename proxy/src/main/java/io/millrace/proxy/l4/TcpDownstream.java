@@ -1,5 +1,6 @@
 package io.millrace.proxy.l4;
 
+import io.millrace.proxy.egress.LinkLease;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.accesslog.AccessRecord;
@@ -343,6 +344,7 @@ public final class TcpDownstream extends ProtocolConnection
         course.found(endpoint.tally(), nowNanos);
         endpoint.reached();
         endpoint.exchanges().increment();
+        LinkLease.countRequest(upstream);
         long idleNanos = pool.timeouts().relayIdle().toNanos();
         relay = new Relay(worker, socket, upstream, idleNanos, course, this::relayEnded);
         relay.keepBackendAlive(pool.config().connections().keepalive());

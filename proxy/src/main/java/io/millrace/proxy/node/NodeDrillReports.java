@@ -64,9 +64,7 @@ final class NodeDrillReports implements NodePart<DrillReports> {
         }
     }
 
-    void addMeters(Registration metrics) {}
-
-    void addDrillMetrics(Registration metrics) {
+    void addMeters(Registration metrics) {
         for (Verdict verdict : List.of(Verdict.PASSED, Verdict.FAILED, Verdict.INCONCLUSIVE)) {
             metrics.counter(
                     PREFIX + "verdicts",

@@ -131,6 +131,23 @@ class DrillReportIT {
 
     @Test
     @Tag("lab")
+    void aLinkDrillIsTimedByTheRequestsOnEachLink() throws Exception {
+        String links = "links: [ { name: one, source: 127.0.1.1 }, { name: vpn, source: 127.0.3.1 } ]";
+        AdminNode node = start("n0", text("n0", links) + "    via: { primary: one, backup: vpn }\n");
+        run(node, "{ fail: [ { link: one } ], expect: { detected-within: 1m, traffic-moved-within: 1m } }");
+        Await.until("traffic has moved", () -> {
+            send(node, 20, "primary");
+            return read(node, "/status", "/drill/progress/move90Millis").isNumber();
+        });
+        node.change("/drills/stop", "{}");
+
+        JsonNode report = awaitVerdict(node);
+        assertThat(report.at("/summary").asText()).isEqualTo("Every expectation held.");
+        assertThat(report.at("/chart/links").findValuesAsText("name")).containsExactly("one", "vpn");
+    }
+
+    @Test
+    @Tag("lab")
     void everyNodeAddsUpTheClusterAndNamesANodeThatLeft() throws Exception {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

@@ -41,6 +41,7 @@ final class ChartData {
                 data.firstStep * data.stepMillis,
                 data.stepMillis,
                 data.lines(Series.Kind.ZONE),
+                data.lines(Series.Kind.LINK),
                 data.lines(Series.Kind.ADDRESS_POOL),
                 data.rates(from -> totals.rate(Timeline.FAILED, from, from + data.stepMillis)));
     }

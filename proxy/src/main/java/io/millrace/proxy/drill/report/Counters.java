@@ -1,5 +1,6 @@
 package io.millrace.proxy.drill.report;
 
+import io.millrace.proxy.egress.EndpointLinks;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.proxy.accesslog.Ending.Side;
 import io.millrace.proxy.http.Failure;
@@ -46,6 +47,9 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
         return new Counters(NanoClock.now(), pools, dns == null ? Map.of() : dns.answersByPool());
     }
 
+    /** One link to one endpoint. */
+    record Hop(Endpoint endpoint, String link) {}
+
     /** The counters of one pool. */
     static final class OfPool {
         final Pool pool;
@@ -57,6 +61,7 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
         /** Requests that never got an endpoint, less the extra attempts of those that got several. */
         final long unassigned;
 
+        private final Map<Hop, Long> byLink = new HashMap<>();
         private final long[] assigned;
 
         OfPool(Pool pool) {
@@ -75,10 +80,24 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
                     + failures.count(Failure.QUEUE_TIMEOUT.word())
                     - replays;
             assigned = new long[pool.endpoints().size()];
-            // An endpoint that is listed twice counts at its first place.
-            pool.endpoints()
-                    .forEach(endpoint -> assigned[pool.placeOf(endpoint)] =
-                            endpoint.exchanges().sum());
+            for (int place = 0; place < assigned.length; place++) {
+                Endpoint endpoint = pool.endpoints().get(place);
+                EndpointLinks links = endpoint.linksOrNull();
+                // An endpoint that is listed twice counts at its first place.
+                if (pool.placeOf(endpoint) == place) {
+                    assigned[place] = endpoint.exchanges().sum();
+                    if (links != null) {
+                        links.forEachRequestCount((link, count) -> byLink.put(new Hop(endpoint, link.name()), count));
+                    }
+                }
+            }
+        }
+
+        /** For each link to each endpoint, the requests that it carried since an earlier reading. */
+        Map<Hop, Long> byLinkSince(OfPool earlier) {
+            Map<Hop, Long> since = new HashMap<>();
+            byLink.forEach((hop, count) -> since.put(hop, Math.max(0, count - earlier.byLink.getOrDefault(hop, 0L))));
+            return since;
         }
 
         /** For each endpoint, the requests that it got since an earlier reading, which may be of a replaced pool. */

@@ -154,10 +154,11 @@ public record DrillReport(
 
             long stepMillis,
             List<ChartLine> zones,
+            List<ChartLine> links,
             List<ChartLine> addressPools,
             List<Double> failed) {}
 
-    /** The traffic of one zone or address pool. */
+    /** The traffic of one zone, link or address pool. */
     public record ChartLine(String name, boolean failed, List<Double> rates) {}
 
     /** The same report from a process that stopped before it had finished measuring. */

@@ -25,7 +25,7 @@ final class Judge {
     /**
      * The measurements.
      *
-     * @param hasEndpoints whether the drill fails endpoints, and not only address pools
+     * @param hasEndpoints whether the drill fails endpoints or links, and not only address pools
      * @param diverted the requests that would have gone to the targets during the drill
      * @param restoredMillis from the rollback until the routing was as before; null if it is not
      */

@@ -65,8 +65,7 @@ final class Recorder {
         this.resumed = resumed;
         this.source = source;
         DrillPlan plan = drill.plan();
-        allPools =
-                plan.addressPools().size() + plan.links().size() == plan.fail().size();
+        allPools = plan.addressPools().size() == plan.fail().size();
         dns = new DnsWatch(plan.addressPools(), dnsStatus());
         DrillPlan.Abort abort = plan.abort();
         errors = abort == null ? null : new ErrorWindow(abort);
@@ -140,7 +139,9 @@ final class Recorder {
         if (!hasEndpoints()) {
             return true;
         }
-        if (!routingChanged && millis - healthReadMillis < HEALTH_INTERVAL_MILLIS) {
+        // A change of links leaves the routing as it is.
+        boolean mayHaveChanged = routingChanged || !drill.plan().links().isEmpty();
+        if (!mayHaveChanged && millis - healthReadMillis < HEALTH_INTERVAL_MILLIS) {
             return false;
         }
         routingChanged = false;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param startWallMillis that moment on the node's wall clock; it also tells the recordings of a restarted node apart
  * @param resumed whether the drill was running before the process started
- * @param hasEndpoints whether the drill fails endpoints of this node
+ * @param hasEndpoints whether the drill fails endpoints or links of this node
  * @param detectedMillis when all targets were out of service
  * @param restoredMillis when the routing gave the targets their former share again
  * @param finished whether the node has stopped measuring

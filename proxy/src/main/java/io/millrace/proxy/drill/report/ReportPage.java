@@ -63,6 +63,9 @@ public final class ReportPage {
 
     private void charts(DrillReport report) {
         Chart chart = report.chart();
+        if (!chart.links().isEmpty()) {
+            TrafficChart.links(report).write(page);
+        }
         if (!chart.zones().isEmpty() || chart.addressPools().isEmpty()) {
             TrafficChart.requests(report).write(page);
         }

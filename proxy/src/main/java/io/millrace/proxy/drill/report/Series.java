@@ -16,6 +16,8 @@ record Series(Kind kind, String pool, String name, boolean target) {
         ZONE(12),
         /** Requests to one zone of one pool. */
         POOL_ZONE(32),
+        /** Requests sent over this link. */
+        LINK(12),
         /** DNS answers that begin with an address of this pool. */
         ADDRESS_POOL(12);
 

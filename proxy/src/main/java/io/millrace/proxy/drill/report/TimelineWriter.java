@@ -34,10 +34,12 @@ final class TimelineWriter {
             String zone = now.pool.endpoints().get(place).identity().zone();
             boolean target = targets.isTarget(place);
             total += assigned[place];
-            counts[Timeline.AT_TARGETS] += target ? assigned[place] : 0;
             add(new Series(Series.Kind.ZONE, "", zone, target), assigned[place]);
             add(new Series(Series.Kind.POOL_ZONE, pool, zone, !targets.survives(zone)), assigned[place]);
         }
+        Map<Counters.Hop, Long> byLink = targets.failsLinks() ? now.byLinkSince(before) : Map.of();
+        byLink.forEach((hop, count) -> add(new Series(Series.Kind.LINK, "", hop.link(), targets.isTarget(hop.link())), count));
+        counts[Timeline.AT_TARGETS] += targets.atTargets(assigned, byLink);
         expected += share * (double) total;
         counts[Timeline.EXPECTED] = Math.round(expected * Timeline.SCALE);
         counts[Timeline.REQUESTS] += total + now.unassigned - before.unassigned;

@@ -66,6 +66,12 @@ final class TrafficChart {
                 .marked("90 % moved", times.move90Millis(), times.returnMillis());
     }
 
+    static TrafficChart links(DrillReport report) {
+        ShiftTimes times = report.times();
+        return new TrafficChart("Traffic by link", "requests per second", report, report.chart().links(), List.of(), 160)
+                .marked("90 % moved", times.move90Millis(), times.returnMillis());
+    }
+
     static TrafficChart dnsAnswers(DrillReport report) {
         List<ChartLine> pools = report.chart().addressPools();
         ShiftTimes times = report.times();
