@@ -65,6 +65,12 @@ final class NodeDrillReports implements NodePart<DrillReports> {
     }
 
     void addMeters(Registration metrics) {
+        metrics.gauge(
+                PREFIX + "running",
+                "1 while a drill or a hold runs on this node, else 0",
+                Tags.empty(),
+                node,
+                measured -> measured.drills().running() == null ? 0 : 1);
         for (Verdict verdict : List.of(Verdict.PASSED, Verdict.FAILED, Verdict.INCONCLUSIVE)) {
             metrics.counter(
                     PREFIX + "verdicts",

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ErrorWindow {
     private static final int STEPS = 200;
-    /** Fewer requests count as this many, so that a limit of 10 % is not passed by the first request's failure. */
-    private static final long MIN_REQUESTS = 20;
+    /** One stray failure among the first few requests says nothing about a rate. */
+    private static final long MIN_FAILURES = 3;
 
     private record Reading(long millis, long requests, long failed) {}
 
@@ -35,7 +35,8 @@ final class ErrorWindow {
         Reading first = readings.getFirst();
         long failures = failed - first.failed();
         long total = Math.max(failures, requests - first.requests());
-        if ((double) failures <= rule.errorRate() * (double) Math.max(total, MIN_REQUESTS)) {
+        boolean tooFew = failures < MIN_FAILURES && rule.errorRate() > 0;
+        if (tooFew || (double) failures <= rule.errorRate() * (double) total) {
             return null;
         }
         return "error rate %s (%d of %d requests within %s) passed the limit of %s"

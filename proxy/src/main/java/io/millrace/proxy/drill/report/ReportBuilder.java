@@ -104,14 +104,23 @@ final class ReportBuilder {
         Long returned = returnMeasured
                 ? TrafficShift.returned(rolledBack, endMillis, rolledBack.latest(Recording::restoredMillis))
                 : null;
+        Long moved50 = TrafficShift.moved(totals, 0.5, endMillis);
         Long moved90 = TrafficShift.moved(totals, 0.9, endMillis);
         return new ShiftTimes(
-                totals.latest(Recording::detectedMillis),
-                TrafficShift.moved(totals, 0.5, endMillis),
+                detected(moved50),
+                moved50,
                 moved90,
                 slowest == null ? null : slowest.changeMillis(),
                 returned == null ? null : (Long) Math.max(0, returned - endMillis),
                 slowest == null ? null : slowest.returnMillis());
+    }
+
+    /** A detection is seen a sample or two after it happened, which must not put it after the move that it caused. */
+    private @Nullable Long detected(@Nullable Long movedMillis) {
+        Long seen = totals.latest(Recording::detectedMillis);
+        return seen != null && movedMillis != null && seen - movedMillis <= 3 * Recorder.INTERVAL_MILLIS
+                ? (Long) Math.min(seen, movedMillis)
+                : seen;
     }
 
     private RequestCounts counts() {

@@ -70,8 +70,8 @@ final class ReportSections {
         }
         report.dns().stream().mapToInt(DnsChange::ttlSeconds).max().ifPresent(ttl -> {
             String remark = "plus a TTL of " + ttl + " s";
-            facts.add(new Fact("DNS answers changed", time(times.dnsChangeMillis(), NONE), remark));
-            facts.add(new Fact("DNS answers returned", time(times.dnsReturnMillis(), notBack), remark));
+            facts.add(new Fact("DNS changed", time(times.dnsChangeMillis(), NONE), remark));
+            facts.add(new Fact("DNS returned", time(times.dnsReturnMillis(), notBack), remark));
         });
         return facts;
     }

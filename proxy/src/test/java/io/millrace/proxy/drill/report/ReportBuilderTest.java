@@ -171,6 +171,14 @@ class ReportBuilderTest {
     }
 
     @Test
+    void aStrayFailureAtTheStartDoesNotAbort() {
+        ErrorWindow window = new ErrorWindow(new DrillPlan.Abort(0.02, Duration.ofSeconds(10)));
+        assertThat(window.add(0, 0, 0)).isNull();
+        assertThat(window.add(50, 2, 2)).isNull();
+        assertThat(window.add(100, 3, 3)).startsWith("error rate 100 %");
+    }
+
+    @Test
     void theErrorRateIsThatOfTheWindow() {
         ErrorWindow window = new ErrorWindow(new DrillPlan.Abort(0.1, Duration.ofSeconds(2)));
         for (int millis = 0; millis <= 60_000; millis += 50) {
