@@ -1,6 +1,5 @@
 package io.millrace.proxy.egress;
 
-import java.util.function.ObjLongConsumer;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.loop.Worker;
 import java.net.InetSocketAddress;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -110,7 +110,10 @@ public final class EndpointLinks {
 
     /** Gives each link with the number of requests, connections and flows that it has carried to the endpoint. */
     public void forEachRequestCount(ObjLongConsumer<Link> action) {
-        selection.published().keySet().forEach(path -> action.accept(path.link(), path.requests().sum()));
+        selection
+                .published()
+                .keySet()
+                .forEach(path -> action.accept(path.link(), path.requests().sum()));
     }
 
     /** A link that the endpoint does not have counts as drained. */

@@ -1,11 +1,11 @@
 package io.millrace.proxy.egress;
 
-import java.util.concurrent.atomic.LongAdder;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.proxy.socket.SocketBinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.millrace.proxy.l4;
 
-import io.millrace.proxy.egress.LinkLease;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.accesslog.AccessRecord;
@@ -11,6 +10,7 @@ import io.millrace.proxy.client.Client;
 import io.millrace.proxy.client.ProtocolConnection;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.egress.LinkLease;
 import io.millrace.proxy.log.TrafficDebug;
 import io.millrace.proxy.loop.ConnectionOwner;
 import io.millrace.proxy.loop.ConnectionStatus;

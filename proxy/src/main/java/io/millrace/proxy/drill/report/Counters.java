@@ -1,8 +1,8 @@
 package io.millrace.proxy.drill.report;
 
-import io.millrace.proxy.egress.EndpointLinks;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.proxy.accesslog.Ending.Side;
+import io.millrace.proxy.egress.EndpointLinks;
 import io.millrace.proxy.http.Failure;
 import io.millrace.proxy.l4.ConnectionFailure;
 import io.millrace.proxy.loop.NanoClock;

@@ -20,7 +20,7 @@ final class NodeCoverage {
         peers.forEach((name, presence) -> nodes.put(name, absent(name, presence)));
         totals.parts().stream()
                 .collect(Collectors.groupingBy(part -> part.recording().node()))
-                .forEach((name, parts) -> nodes.put(name, present(name, parts, ended)));
+                .forEach((name, parts) -> nodes.put(name, present(name, parts, totals, ended)));
         return List.copyOf(nodes.values());
     }
 
@@ -40,7 +40,7 @@ final class NodeCoverage {
         };
     }
 
-    private static NodeResult present(String name, List<Totals.Part> parts, boolean ended) {
+    private static NodeResult present(String name, List<Totals.Part> parts, Totals totals, boolean ended) {
         Totals.Part first = parts.get(0);
         String gap = "";
         if (parts.size() > 1) {
@@ -52,12 +52,15 @@ final class NodeCoverage {
                     first.offsetMillis() + first.recording().timeline().lastMillis();
             gap = "it was last heard " + Units.time(heardMillis) + " after the start";
         }
-        Totals own = new Totals(parts);
         return new NodeResult(
                 name,
                 gap.isEmpty() ? Coverage.COMPLETE : Coverage.PARTIAL,
                 gap,
-                own.duringFault(Timeline.REQUESTS),
-                own.duringFault(Timeline.FAILED));
+                parts.stream()
+                        .mapToLong(part -> totals.duringFault(part, Timeline.REQUESTS))
+                        .sum(),
+                parts.stream()
+                        .mapToLong(part -> totals.duringFault(part, Timeline.FAILED))
+                        .sum());
     }
 }

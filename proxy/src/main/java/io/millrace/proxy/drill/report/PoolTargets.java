@@ -1,21 +1,20 @@
 package io.millrace.proxy.drill.report;
 
-import io.millrace.proxy.upstream.Endpoint;
-import java.util.HashMap;
-import java.util.Map;
-import io.millrace.proxy.egress.LinkUse;
-import io.millrace.proxy.egress.Link;
-import io.millrace.proxy.egress.EndpointLinks;
 import io.millrace.healthcheck.Availability;
-import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.egress.EndpointLinks;
+import io.millrace.proxy.egress.Link;
+import io.millrace.proxy.egress.LinkUse;
 import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.upstream.Endpoint;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -44,7 +43,7 @@ final class PoolTargets {
         int place = 0;
         for (ZoneConfig zone : pool.config().zones()) {
             for (EndpointConfig endpoint : zone.endpoints()) {
-                if (plan.fails(pool.name(), zone.name(), endpoint)) {
+                if (plan.fails(pool.name(), zone, endpoint)) {
                     targets.set(place);
                     names.add(pool.plan().members().get(place).name());
                 } else {
@@ -83,8 +82,11 @@ final class PoolTargets {
     long atTargets(long[] assigned, Map<Counters.Hop, Long> byLink) {
         return targets.stream().mapToLong(place -> assigned[place]).sum()
                 + byLink.entrySet().stream()
-                        .filter(hop -> isTarget(hop.getKey().link()) && linked.containsKey(hop.getKey().endpoint().identity().nameInPool()))
-                        .mapToLong(Map.Entry::getValue).sum();
+                        .filter(hop -> isTarget(hop.getKey().link())
+                                && linked.containsKey(
+                                        hop.getKey().endpoint().identity().nameInPool()))
+                        .mapToLong(Map.Entry::getValue)
+                        .sum();
     }
 
     boolean isTarget(int place) {
@@ -102,9 +104,10 @@ final class PoolTargets {
                 .allMatch(member -> member.availability() == Availability.UNAVAILABLE
                         || member.availability() == Availability.CLOSED);
         return endpointsOut
-                && linked.values().stream().allMatch(own -> all(own).filter(link -> isTarget(link.name()))
-                        .map(own::use)
-                        .allMatch(use -> use == LinkUse.DRAINED || use == LinkUse.DOWN));
+                && linked.values().stream()
+                        .allMatch(own -> all(own).filter(link -> isTarget(link.name()))
+                                .map(own::use)
+                                .allMatch(use -> use == LinkUse.DRAINED || use == LinkUse.DOWN));
     }
 
     /** The share of new traffic that the routing gives the targets. */
@@ -122,7 +125,8 @@ final class PoolTargets {
         }
         double failed = 0;
         double total = 0;
-        for (Link link : all(own).filter(each -> own.use(each) == LinkUse.ACTIVE).toList()) {
+        for (Link link :
+                all(own).filter(each -> own.use(each) == LinkUse.ACTIVE).toList()) {
             double weight = (double) Math.max(1, link.config().bitsPerSecond());
             total += weight;
             failed += isTarget(link.name()) ? weight : 0;

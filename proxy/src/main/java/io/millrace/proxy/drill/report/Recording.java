@@ -68,11 +68,6 @@ record Recording(
                 peaks);
     }
 
-    /** A counter's increase from the start to the rollback, or to the last sample if the node has not rolled back. */
-    long duringFault(int counter) {
-        return Math.round(timeline.between(counter, 0, endMillis == null ? timeline.lastMillis() : endMillis));
-    }
-
     /** The index of a series in the timeline. One that the node lacks gets an index that always counts 0. */
     int counter(Series wanted) {
         int index = series.indexOf(wanted);

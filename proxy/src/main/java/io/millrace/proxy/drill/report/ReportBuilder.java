@@ -124,7 +124,7 @@ final class ReportBuilder {
     }
 
     private RequestCounts counts() {
-        long total = Math.max(0, totals.duringFault(Timeline.REQUESTS));
+        long total = totals.duringFault(Timeline.REQUESTS);
         long failed = totals.duringFault(Timeline.FAILED);
         long last = totals.lastMillis();
         double requests = totals.between(Timeline.REQUESTS, totals.firstMillis(), endMillis);

@@ -38,7 +38,8 @@ final class TimelineWriter {
             add(new Series(Series.Kind.POOL_ZONE, pool, zone, !targets.survives(zone)), assigned[place]);
         }
         Map<Counters.Hop, Long> byLink = targets.failsLinks() ? now.byLinkSince(before) : Map.of();
-        byLink.forEach((hop, count) -> add(new Series(Series.Kind.LINK, "", hop.link(), targets.isTarget(hop.link())), count));
+        byLink.forEach(
+                (hop, count) -> add(new Series(Series.Kind.LINK, "", hop.link(), targets.isTarget(hop.link())), count));
         counts[Timeline.AT_TARGETS] += targets.atTargets(assigned, byLink);
         expected += share * (double) total;
         counts[Timeline.EXPECTED] = Math.round(expected * Timeline.SCALE);

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** The recordings of several nodes, added up on one time axis that begins with the drill. Immutable. */
 @NullMarked
 final class Totals {
+    /** A lease reaches the nodes that are connected well within this time. */
+    private static final long LATE_MILLIS = 2_000;
+
     /** A recording, and how long after the start of the drill it began. */
     record Part(Recording recording, long offsetMillis) {
-        /** A lease reaches the nodes that are connected well within this time. */
-        private static final long LATE_MILLIS = 2_000;
-
         boolean late() {
             return recording.resumed() || offsetMillis > LATE_MILLIS;
         }
@@ -113,13 +113,30 @@ final class Totals {
     }
 
     long duringFault(int counter) {
-        return recordings().mapToLong(each -> each.duringFault(counter)).sum();
+        return parts.stream().mapToLong(part -> duringFault(part, counter)).sum();
     }
 
     long duringFault(Series series) {
-        return recordings()
-                .mapToLong(each -> each.duringFault(each.counter(series)))
+        return parts.stream()
+                .mapToLong(part -> duringFault(part, part.recording().counter(series)))
                 .sum();
+    }
+
+    /**
+     * A node's count from the start to the rollback. Nodes learn of both a moment apart, so traffic is interpolated to
+     * the instants that the report states. Failures are never estimated: they count while the node ran the drill.
+     */
+    long duringFault(Part part, int counter) {
+        Recording recording = part.recording();
+        Long rollback = recording.endMillis();
+        long from = part.offsetMillis();
+        long to = from + (rollback == null ? recording.timeline().lastMillis() : rollback);
+        if (counter != Timeline.FAILED && counter != Timeline.RETRIED) {
+            Long first = endMillis();
+            from = part.late() ? from : 0;
+            to = first != null && to - first <= LATE_MILLIS ? Math.min(to, first) : to;
+        }
+        return Math.max(0, Math.round(between(part, counter, from, to)));
     }
 
     /** The series of one kind that any node has. */

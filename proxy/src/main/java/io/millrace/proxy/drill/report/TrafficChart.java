@@ -68,7 +68,13 @@ final class TrafficChart {
 
     static TrafficChart links(DrillReport report) {
         ShiftTimes times = report.times();
-        return new TrafficChart("Traffic by link", "requests per second", report, report.chart().links(), List.of(), 160)
+        return new TrafficChart(
+                        "Traffic by link",
+                        "requests per second",
+                        report,
+                        report.chart().links(),
+                        List.of(),
+                        160)
                 .marked("90 % moved", times.move90Millis(), times.returnMillis());
     }
 

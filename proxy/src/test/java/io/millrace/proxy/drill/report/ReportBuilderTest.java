@@ -83,6 +83,16 @@ class ReportBuilderTest {
     }
 
     @Test
+    void aNodeThatLearnsLateIsCountedOverTheSameInterval() {
+        SimulatedNode second = named("n2");
+        second.startWallMillis += 500;
+        second.endMillis -= 200;
+        long own = report(node).requests().total();
+        long expected = Math.round(second.recording().timeline().between(Timeline.REQUESTS, -500, 9_500));
+        assertThat(report(node, second).requests().total()).isEqualTo(own + expected);
+    }
+
+    @Test
     void eachExpectationGetsItsOwnVerdict() {
         node.failures = 3;
         DrillReport report = report(node);
