@@ -214,7 +214,7 @@ final class Judge {
         List<String> notes = new ArrayList<>();
         Long restored = evidence.restoredMillis();
         if (evidence.hasEndpoints() && enoughTraffic() && evidence.diverted() < MIN_DIVERTED) {
-            notes.add("The targets had almost no traffic before the drill, so there was no move to time.");
+            notes.add("There was too little traffic for the targets to time its move.");
         }
         if (!plan.addressPools().isEmpty() && evidence.dns().isEmpty()) {
             notes.add("No DNS policy answered with the failed address pools, so no answer had to change.");

@@ -55,7 +55,7 @@ final class ReportBuilder {
                         dns,
                         nodes,
                         totals.recordings().anyMatch(Recording::hasEndpoints),
-                        totals.expected(0, endMillis),
+                        diverted(times),
                         restored == null ? null : (Long) (restored - endMillis)));
         Judge.Outcome outcome = complete && end != null ? judge.outcome(end, returning) : judge.pending(end);
         Instant startedAt = startedAt();
@@ -87,6 +87,12 @@ final class ReportBuilder {
                 dns,
                 nodes,
                 ChartData.of(totals, returning || end == null ? totals.commonMillis() : totals.lastMillis()));
+    }
+
+    /** Only the traffic after the detection can show that a move has failed. */
+    private double diverted(ShiftTimes times) {
+        Long detected = times.detectMillis();
+        return totals.expected(times.move90Millis() == null && detected != null ? detected : 0, endMillis);
     }
 
     /** By the clock of the node that started the drill, so that all nodes report the same instant. */

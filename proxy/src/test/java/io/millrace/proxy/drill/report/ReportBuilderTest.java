@@ -113,6 +113,13 @@ class ReportBuilderTest {
     }
 
     @Test
+    void aDrillThatEndsRightAfterTheDetectionIsInconclusive() {
+        node.ratePerSecond = 10;
+        node.leaveMillis = 9_800;
+        assertThat(report(node).summary()).isEqualTo("Too little traffic to judge traffic-moved-within.");
+    }
+
+    @Test
     void tooLittleTrafficDoesNotPassEvenWithoutExpectations() {
         for (int rate = 0; rate <= 1; rate++) {
             node.ratePerSecond = rate;
