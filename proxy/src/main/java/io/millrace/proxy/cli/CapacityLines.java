@@ -31,7 +31,7 @@ final class CapacityLines {
         }
     }
 
-    /** The warnings in the response to an override. */
+    /** The warnings in the response to an override or a preview. */
     static List<Line> warnings(JsonNode response) {
         List<Line> lines = new ArrayList<>();
         response.path("warnings").forEach(warning -> lines.add(new Line(Tone.WARN, "warning: " + warning.asText())));

@@ -205,7 +205,7 @@ final class CtlCommand {
         if (order.lasting != null) {
             body.put("expires", order.lasting);
         }
-        show(client.post(target.path(), body), answer -> steered(target.pool(), answer));
+        show(client.post(target.path(), body), answer -> steered(target, answer));
     }
 
     private static Target target(String words, AdminClient client) throws CommandFailure {
@@ -222,10 +222,11 @@ final class CtlCommand {
     }
 
     /** The endpoints that an order was about: one, those of a zone, or of a zone in all pools. */
-    private static List<Line> steered(String pool, JsonNode answer) {
-        if (answer.has("warnings")) {
+    private static List<Line> steered(Target target, JsonNode answer) {
+        if (target.kind() == Target.Kind.LINK) {
             return LinkTables.changed(answer);
         }
+        String pool = target.pool();
         List<Member> members = new ArrayList<>();
         if (answer.has("pools")) {
             answer.path("pools")
@@ -250,9 +251,9 @@ final class CtlCommand {
         Map<String, Object> body = scope.addTo(because(reason));
         if (target.kind() != Target.Kind.ENDPOINT) {
             body.put("state", "ready");
-            show(client.post(target.path(), body), answer -> steered(target.pool(), answer));
+            show(client.post(target.path(), body), answer -> steered(target, answer));
         } else {
-            show(client.post(target.path() + "/restore", body), answer -> steered(target.pool(), answer));
+            show(client.post(target.path() + "/restore", body), answer -> steered(target, answer));
         }
     }
 

@@ -18,7 +18,7 @@ final class DrillLines {
                 + preview.path("depth").asText()));
         lines.add(Line.plain(""));
         preview.path("text").forEach(line -> lines.add(Line.plain(line.asText())));
-        preview.path("warnings").forEach(warning -> lines.add(new Line(Tone.WARN, "warning: " + warning.asText())));
+        lines.addAll(CapacityLines.warnings(preview));
         if (!preview.path("refusals").isEmpty()) {
             lines.add(new Line(Tone.BAD, "`millrace drill run` would refuse this plan without --force."));
         }

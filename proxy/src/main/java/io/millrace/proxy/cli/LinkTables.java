@@ -40,9 +40,7 @@ final class LinkTables {
 
     /** The response to a drain or its undo. */
     static List<Line> changed(JsonNode response) {
-        List<Line> lines = new ArrayList<>(links(response.has("link") ? List.of(response.path("link")) : List.of()));
-        response.path("warnings").forEach(warning -> lines.add(new Line(Tone.WARN, "warning: " + warning.asText())));
-        return lines;
+        return links(response.has("link") ? List.of(response.path("link")) : List.of());
     }
 
     static List<Line> findings(JsonNode links) {

@@ -69,7 +69,7 @@ class LinksCtlIT {
         assertThat(run(1, "ctl restore line-1")).contains("there is no override");
         assertThat(run(0, "ctl drain line-1 --reason splice")).containsPattern("line-1 .*drained +0 of 1");
         run(0, "ctl drain link:line-2");
-        assertThat(run(0, "ctl drain vpn --for 1h")).contains("warning: zone erp/dc has no other link");
+        assertThat(run(0, "ctl drain vpn --for 1h")).containsOnlyOnce("warning: zone erp/dc has no other link");
         run(0, "ctl ready vpn");
 
         node.close();
@@ -80,6 +80,16 @@ class LinksCtlIT {
                 .containsPattern("link line-1: draining, by .*: splice");
         run(0, "ctl restore line-1");
         assertThat(activeLinks()).containsOnly("line-1");
+    }
+
+    @Test
+    void aZoneDrainWithAWarningShowsItsEndpointsAndNoLinks() throws Exception {
+        start("");
+
+        assertThat(run(0, "ctl drain dc"))
+                .startsWith("POOL")
+                .contains(backend.address(), "draining")
+                .containsOnlyOnce("warning: pool erp would be left with nothing");
     }
 
     @Test
