@@ -4,7 +4,9 @@ import io.millrace.healthcheck.AdminState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -52,15 +54,22 @@ final class CapacitySpec {
                 DemandReportSpec.build(root));
     }
 
-    /** Warns if the backup zones together have less capacity than the primary zones, in a measure that all declare. */
+    /**
+     * Warns of each backup tier that has less capacity than the primary zones, in a measure that all declare. Tiers do
+     * not add up: a healthy tier takes all the traffic, however full it is.
+     */
     static void check(Values pool, Reading reading) {
         if (!reading.clean()) {
             return;
         }
-        Map<Boolean, List<Located<Values>>> byBackup = PoolSpec.zones(pool).stream()
-                .collect(Collectors.partitioningBy(zone -> zone.value().of(PoolSpec.ROLE) == Role.BACKUP));
-        List<Located<Values>> primaries = byBackup.getOrDefault(false, List.of());
-        List<Located<Values>> backups = byBackup.getOrDefault(true, List.of());
+        NavigableMap<Integer, List<Located<Values>>> byTier = PoolSpec.zones(pool).stream()
+                .collect(Collectors.groupingBy(zone -> PoolSpec.tier(zone.value()), TreeMap::new, Collectors.toList()));
+        List<Located<Values>> primaries = byTier.getOrDefault(0, List.of());
+        byTier.tailMap(0, false).values().forEach(backups -> checkTier(pool, primaries, backups, reading));
+    }
+
+    private static void checkTier(
+            Values pool, List<Located<Values>> primaries, List<Located<Values>> backups, Reading reading) {
         Workload needed = total(primaries);
         Workload offered = total(backups);
         for (Workload.Measure measure : Workload.Measure.values()) {

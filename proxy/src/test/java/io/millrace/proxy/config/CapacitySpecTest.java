@@ -107,6 +107,24 @@ class CapacitySpecTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "tier: 1, capacity: 600 | 0",
+                "tier: 2, capacity: 600 | 2",
+                "tier: 2, capacity: 1000 | 1",
+                "tier: 2 | 1"
+            })
+    void onlyBackupZonesOfOneTierAddUp(String zoneC, int warnings) {
+        ConfigReader.Result result = read(
+                "1000",
+                "capacity: 600, endpoints: 10.0.1.1:80",
+                "      - { name: c, " + zoneC + ", endpoints: 10.0.2.1:80 }");
+
+        assertThat(((ConfigReader.Valid) result).warnings()).hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
                 "{ address-pool: east } | no traffic manager gets this report",
                 "{ address-pool: east, to: 'http://192.0.2.53:9900/status' } | URL with a path",
                 "{ address-pool: east, to: 'http://192.0.2.53:9900', pools: [ wbe ] } | unknown pool",
