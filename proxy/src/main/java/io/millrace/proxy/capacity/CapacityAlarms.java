@@ -28,10 +28,14 @@ public final class CapacityAlarms {
     private static final String POOL = "capacity";
     private static final String WITHOUT_LOSS = "peak demand";
 
+    /** Endpoints need some health checks to return after a drill. An answer that is still no after this is real. */
+    static final int CHECKS_AFTER_DRILL = 60;
+
     /** By subject, the drill during which the alarm was raised; empty for none. */
     private final Map<String, String> open = new ConcurrentHashMap<>();
 
     private Map<String, List<String>> lastShort = Map.of();
+    private long checksWithoutDrill;
 
     /**
      * Returns the events that follow from the next check.
@@ -59,6 +63,14 @@ public final class CapacityAlarms {
                 String cause = answer.equals("yes") ? "the load would be carried again" : "no overload is predicted";
                 events.add(event(Kind.CAPACITY_RESTORED, subject, "no", answer, List.of(cause), open.remove(subject)));
             }
+        }
+        checksWithoutDrill = drill == null ? checksWithoutDrill + 1 : 0;
+        if (checksWithoutDrill >= CHECKS_AFTER_DRILL) {
+            // An alarm that has outlived its drill is raised again without the mark.
+            open.entrySet()
+                    .removeIf(alarm -> !alarm.getValue().isEmpty()
+                            && nowShort.containsKey(alarm.getKey())
+                            && lastShort.containsKey(alarm.getKey()));
         }
         nowShort.forEach((subject, findings) -> {
             if (lastShort.containsKey(subject) && !open.containsKey(subject) && open.size() < MAX_OPEN) {

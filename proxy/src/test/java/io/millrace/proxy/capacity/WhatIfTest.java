@@ -224,4 +224,22 @@ class WhatIfTest {
         assertThat(List.of(no, yes)).allMatch(check -> alarms.next(check, null).isEmpty());
         assertThat(alarms.next(yes, null)).extracting(Change::kind).containsExactly(Kind.CAPACITY_RESTORED);
     }
+
+    @Test
+    void anAlarmThatOutlivesItsDrillIsRaisedAgainWithoutTheMark() {
+        CapacityCheck no = CapacityCheck.of(
+                pool(WITH_BACKUP.replace("backup, capacity: 1000", "backup, capacity: 5"), 900), true, 1);
+        CapacityAlarms alarms = new CapacityAlarms();
+        assertThat(alarms.next(no, "rehearsal")).isEmpty();
+        assertThat(alarms.next(no, "rehearsal")).hasSize(1);
+
+        for (int i = 1; i < CapacityAlarms.CHECKS_AFTER_DRILL; i++) {
+            assertThat(alarms.next(no, null)).isEmpty();
+        }
+        assertThat(alarms.next(no, null)).singleElement().satisfies(event -> {
+            assertThat(event.kind()).isEqualTo(Kind.CAPACITY_SHORT);
+            assertThat(event.causes().get(0).drill()).isNull();
+        });
+        assertThat(alarms.next(no, null)).isEmpty();
+    }
 }
