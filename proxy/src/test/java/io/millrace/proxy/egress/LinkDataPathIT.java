@@ -3,6 +3,11 @@ package io.millrace.proxy.egress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.testing.TlsClients;
+import io.millrace.proxy.testing.Certificates;
+import org.junit.jupiter.api.io.TempDir;
+import javax.net.ssl.SSLContext;
+import java.nio.file.Path;
 import io.millrace.proxy.node.NodeReloadException;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -179,6 +184,52 @@ class LinkDataPathIT {
             publish(node, Map.of("one", LinkUse.ACTIVE, "vpn", LinkUse.STANDBY));
             Await.until("both are closed", () -> backend.openConnections() == 0);
             assertThat(client.exchange(GET).text()).isEqualTo(ONE);
+        }
+    }
+
+    @Test
+    void aTlsHandshakeOnADeadLinkStartsAgain(@TempDir Path directory) throws Exception {
+        CountDownLatch hanging = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        BackendScript script = connection -> {
+            if (connection.peer().getAddress().getHostAddress().equals(ONE)) {
+                hanging.countDown();
+                Await.passed(release);
+            } else {
+                tellingSource(hanging, release).serve(connection);
+            }
+        };
+        SSLContext tls = TlsClients.context(Certificates.ecdsa("a.example").toKeyManagerFactory().getKeyManagers());
+        String pool = "timeouts: { connect: 1h }, tls: { server-name: a.example, ca: %s }, %s"
+                .formatted(Certificates.writeAuthority(directory, "ca", Certificates.authority()), PRIMARY_AND_BACKUP);
+        try (RecordingBackend backend = RecordingBackend.startTls(tls, script);
+                TestNode node = TestNode.start(1, config("http", pool, backend.address()));
+                RawClient client = node.connect()) {
+            client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
+            Await.passed(hanging);
+            Await.until("the handshake", () -> link(node, "one").sentBytes() > 0);
+            publish(node, Map.of("one", LinkUse.DOWN, "vpn", LinkUse.ACTIVE));
+            assertThat(client.response().text()).isEqualTo(VPN);
+            assertThat(endpoint(node).connectFailures().sum()).isZero();
+        } finally {
+            release.countDown();
+        }
+    }
+
+    @Test
+    void aForwardAuthRequestOnADeadLinkIsRetried() throws Exception {
+        CountDownLatch hanging = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        String listener = "http, auth: { forward: { pool: app, path: /hang } }";
+        try (RecordingBackend backend = RecordingBackend.start(tellingSource(hanging, release));
+                TestNode node = TestNode.start(1, config(listener, PRIMARY_AND_BACKUP, backend.address()));
+                RawClient client = node.connect()) {
+            client.send(GET);
+            Await.passed(hanging);
+            publish(node, Map.of("one", LinkUse.DOWN, "vpn", LinkUse.ACTIVE));
+            assertThat(client.response().text()).isEqualTo(VPN);
+        } finally {
+            release.countDown();
         }
     }
 
