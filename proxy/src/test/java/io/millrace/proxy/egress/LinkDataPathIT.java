@@ -3,20 +3,17 @@ package io.millrace.proxy.egress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.testing.TlsClients;
-import io.millrace.proxy.testing.Certificates;
-import org.junit.jupiter.api.io.TempDir;
-import javax.net.ssl.SSLContext;
-import java.nio.file.Path;
 import io.millrace.proxy.node.NodeReloadException;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.Http2Backend;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.TlsClients;
 import io.millrace.proxy.testing.UdpClient;
 import io.millrace.proxy.testing.WireRequest;
 import io.millrace.proxy.upstream.Endpoint;
@@ -25,13 +22,16 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Links are loopback source addresses here, and the backends respond with the address that they see. */
 class LinkDataPathIT {
@@ -199,7 +199,8 @@ class LinkDataPathIT {
                 tellingSource(hanging, release).serve(connection);
             }
         };
-        SSLContext tls = TlsClients.context(Certificates.ecdsa("a.example").toKeyManagerFactory().getKeyManagers());
+        SSLContext tls = TlsClients.context(
+                Certificates.ecdsa("a.example").toKeyManagerFactory().getKeyManagers());
         String pool = "timeouts: { connect: 1h }, tls: { server-name: a.example, ca: %s }, %s"
                 .formatted(Certificates.writeAuthority(directory, "ca", Certificates.authority()), PRIMARY_AND_BACKUP);
         try (RecordingBackend backend = RecordingBackend.startTls(tls, script);
