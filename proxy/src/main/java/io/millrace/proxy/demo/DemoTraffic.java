@@ -6,10 +6,9 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,20 +24,18 @@ public final class DemoTraffic implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
     private static final int TIMEOUT_MILLIS = 2_000;
 
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(Loopback.daemon("client"));
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Loopback.daemon("client"));
 
     /** Starts sending to the HTTP listener on this loopback port. */
     public void start(int port) {
         URI target = URI.create("http://127.0.0.1:" + port + "/sample-traffic");
-        thread.execute(() -> sendUntilStopped(target));
+        var unused = thread.scheduleAtFixedRate(() -> sendOrStop(target), 0, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    private static void sendUntilStopped(URI target) {
-        long dueNanos = System.nanoTime();
-        while (!Thread.currentThread().isInterrupted() && send(target)) {
-            // A late request is not made up for: a burst would count as the peak demand.
-            dueNanos = Math.max(dueNanos + INTERVAL_NANOS, System.nanoTime());
-            LockSupport.parkNanos(dueNanos - System.nanoTime());
+    private void sendOrStop(URI target) {
+        if (!send(target)) {
+            close();
         }
     }
 

@@ -40,6 +40,8 @@ export function previewOf({refusals, warnings, impact}) {
     ...impact.policies.filter(affected).map((policy) => () =>
       table(`${policy.service}, policy ${policy.policy} (TTL ${lasting(policy.ttlSeconds)})`, ['Address pool', 'Now', 'After', 'Load at peak'],
         policy.addressPools.map((pool) => [...shares(pool), addressPools.has(pool.name) ? load(addressPools.get(pool.name)) : '–']))),
+    ...impact.links?.length > 0 ? [() =>
+      table('Remaining links', ['Links', 'Now', 'After', 'Load at peak'], impact.links.map((links) => [...shares(links), load(links)]))] : [],
   ];
   return [
     ...refusals.map((refusal) => notice('bad', el('strong', {}, 'Refused.'), ` ${sentence(refusal)}.`)),
