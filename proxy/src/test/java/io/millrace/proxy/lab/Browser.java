@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -82,6 +83,25 @@ public final class Browser implements AutoCloseable {
     public void openInFront(String url) {
         show(post(session + "/window/new", Map.of("type", "tab")).get("handle").asText());
         open(url);
+    }
+
+    /** Waits until the page has opened a second tab, and brings that one to the front. */
+    public void showOtherTab() {
+        String current = get(session + "/window").asText();
+        Await.until(
+                BOUND,
+                () -> "a second tab",
+                () -> get(session + "/window/handles").size() == 2);
+        JsonNode tabs = get(session + "/window/handles");
+        show(tabs.get(tabs.get(0).asText().equals(current) ? 1 : 0).asText());
+    }
+
+    private JsonNode get(String url) {
+        try {
+            return ask(HttpRequest.newBuilder(URI.create(url)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void show(String tab) {

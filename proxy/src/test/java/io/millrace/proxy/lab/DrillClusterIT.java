@@ -1,0 +1,266 @@
+package io.millrace.proxy.lab;
+
+import static io.millrace.proxy.testing.GtmSetup.EAST;
+import static io.millrace.proxy.testing.GtmSetup.WEST;
+import static io.millrace.proxy.testing.GtmSetup.WWW;
+import static java.net.InetAddress.getLoopbackAddress;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.lab.LoggingClient.Entry;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.DnsClient;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Holds the report of a drill on three Millrace processes to the logs of clients that know nothing of it. */
+@Tag("lab")
+@Tag("timing")
+class DrillClusterIT {
+
+    private static final int NODES = 3;
+    private static final long TOLERANCE_MILLIS = 250;
+    private static final int TOLERANCE_PERCENT = 1;
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration REQUEST_INTERVAL = Duration.ofMillis(5);
+    private static final Duration QUERY_INTERVAL = Duration.ofMillis(20);
+
+    /** About five seconds of load, the time from which the report takes its baseline. */
+    private static final int BASELINE_REQUESTS = 2_500;
+
+    /* Depth probe: the switch takes longer than the tolerance, so a report of zeros cannot pass. */
+    private static final String PLAN = """
+            name: lose-a-and-east
+            fail: [ { zone: a }, { address-pool: east } ]
+            depth: probe
+            duration: 12s
+            abort: { error-rate: 2%, window: 5s }
+            expect: { traffic-moved-within: 5s, failed-requests: 0 }
+            """;
+
+    private static final String NODE = """
+            node: { name: n%d, workers: 1, state-dir: n%1$d-state }
+            admin: { bind: "127.0.0.1:%d" }
+            listeners: [ { name: web, bind: "127.0.0.1:%d", protocol: http, pool: shop } ]
+            cluster: { bind: "127.0.0.1:%d", peers: [ "127.0.0.1:%d" ] }
+            pools:
+              - name: shop
+                health-check: { type: http, interval: 500ms, fast-interval: 500ms, timeout: 5s, rise: 1, fall: 3 }
+                failover: { hold-down: 1s, ramp-step: 100%%, slow-start: 0s }
+                zones:
+                  - { name: a, capacity: 5000/s, endpoints: [ "%s" ] }
+                  - { name: b, role: backup, capacity: 5000/s, endpoints: [ "%s" ] }
+            gtm:
+              bind: "127.0.0.2:%3$d"
+              domains: [ { name: gtm.example, name-servers: [ ns1.example.com ] } ]
+              address-pools:
+                - name: east
+                  addresses: [ 192.0.2.1 ]
+                  health-check: { type: http, address: 127.0.0.1, port: %8$d, interval: 1s, timeout: 5s, rise: 1, fall: 2 }
+                - { name: west, addresses: [ 198.51.100.1 ] }
+              services:
+                - { name: www.gtm.example, ttl: 10s, policies: [ { default: east, backup: west, hold-down: 1s } ] }
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private int firstPort;
+
+    @AfterEach
+    void closeAll() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void theReportAgreesWithTheClientsLogs() throws Exception {
+        startCluster();
+        LoggingClient http = new LoggingClient();
+        LoggingClient dns = new LoggingClient();
+        startLoad(http, dns);
+        Await.until(PATIENCE, () -> "a baseline", () -> http.entries().size() > BASELINE_REQUESTS);
+
+        Path plan = Files.writeString(directory.resolve("plan.yaml"), PLAN);
+        ChildProcess run = millrace("drill", "run", plan.toString(), "--address", "http://127.0.0.1:" + admin(0));
+        assertThat(run.awaitExit(PATIENCE.toSeconds())).as("%s", run.lines()).isZero();
+        Await.until(
+                PATIENCE,
+                () -> "the return in " + report(),
+                () -> !report().path("returning").asBoolean());
+        JsonNode report = report();
+        List<Entry> requests = http.entries();
+        List<Entry> queries = dns.entries();
+
+        assertThat(requests).extracting(Entry::servedBy).containsOnly("a", "b");
+        assertThat(queries).extracting(Entry::servedBy).containsOnly(EAST, WEST);
+        assertThat(report.at("/nodes").findValuesAsText("state")).containsExactly("complete", "complete", "complete");
+        long started = Instant.parse(report.get("startedAt").asText()).toEpochMilli();
+        long ended = Instant.parse(report.get("endedAt").asText()).toEpochMilli();
+        assertCounts(report, between(requests, started, ended), between(queries, started, ended));
+        assertSwitch(report, between(requests, started, ended), between(queries, started, ended), started);
+        assertReturn(report, between(requests, ended, Long.MAX_VALUE), between(queries, ended, Long.MAX_VALUE), ended);
+    }
+
+    private static void assertCounts(JsonNode report, List<Entry> requests, List<Entry> queries) {
+        assertThat(report.at("/requests/failed").asLong(-1)).isZero();
+        assertThat(report.at("/requests/retried").asLong(-1)).isZero();
+        assertCount(report, "/requests/total", requests.size());
+        assertCount(report, "/requests/dnsQueries", queries.size());
+        assertThat(report.at("/zones").findValuesAsText("zone")).containsExactly("a", "b");
+        assertCount(report, "/zones/1/requests", servedBy(requests, "b").size());
+        assertThat(report.at("/zones/0/requests").asLong())
+                .as("zone a, within 1 %% of all requests")
+                .isCloseTo(servedBy(requests, "a").size(), within((long) requests.size() * TOLERANCE_PERCENT / 100));
+    }
+
+    /** The nodes switch one by one, each with a third of the traffic: 50 % has moved with the second, 90 % with the third. */
+    private static void assertSwitch(JsonNode report, List<Entry> requests, List<Entry> queries, long started) {
+        List<Long> switches = IntStream.range(0, NODES)
+                .mapToObj(node -> last(servedBy(through(requests, node), "a")) - started)
+                .sorted()
+                .toList();
+        assertTime(report, "/times/move50Millis", switches.get(1));
+        assertTime(report, "/times/move90Millis", switches.get(2));
+        long dnsSwitch = last(servedBy(queries, EAST)) - started;
+        assertTime(report, "/dns/0/changeMillis", dnsSwitch);
+        assertTime(report, "/times/detectMillis", Math.max(switches.get(2), dnsSwitch));
+        assertThat(report.at("/dns/0/ttlSeconds").asInt()).isEqualTo(10);
+    }
+
+    private static void assertReturn(JsonNode report, List<Entry> requests, List<Entry> queries, long ended) {
+        assertTime(report, "/times/returnMillis", last(servedBy(requests, "b")) - ended);
+        assertTime(report, "/dns/0/returnMillis", last(servedBy(queries, WEST)) - ended);
+    }
+
+    private static void assertCount(JsonNode report, String pointer, long logged) {
+        System.out.println(pointer + ": report " + report.at(pointer) + ", client " + logged);
+        assertThat(report.at(pointer).asLong()).as(pointer).isCloseTo(logged, withinPercentage(TOLERANCE_PERCENT));
+    }
+
+    private static void assertTime(JsonNode report, String pointer, long loggedMillis) {
+        System.out.println(pointer + ": report " + report.at(pointer) + ", client " + loggedMillis);
+        assertThat(report.at(pointer).isNumber()).as(pointer).isTrue();
+        assertThat(report.at(pointer).asLong()).as(pointer).isCloseTo(loggedMillis, within(TOLERANCE_MILLIS));
+    }
+
+    private static List<Entry> between(List<Entry> log, long fromMillis, long toMillis) {
+        return log.stream()
+                .filter(entry -> entry.sentMillis() >= fromMillis && entry.sentMillis() < toMillis)
+                .toList();
+    }
+
+    private static List<Entry> servedBy(List<Entry> log, String server) {
+        return log.stream().filter(entry -> entry.servedBy().equals(server)).toList();
+    }
+
+    private static List<Entry> through(List<Entry> log, int node) {
+        return log.stream().filter(entry -> entry.node() == node).toList();
+    }
+
+    private static long last(List<Entry> log) {
+        assertThat(log).isNotEmpty();
+        return log.get(log.size() - 1).sentMillis();
+    }
+
+    private void startCluster() throws IOException {
+        RecordingBackend a = keep(RecordingBackend.start(BackendScript.ok("a")));
+        RecordingBackend b = keep(RecordingBackend.start(BackendScript.ok("b")));
+        RecordingBackend east = keep(RecordingBackend.start(BackendScript.ok("east")));
+        firstPort = FreePorts.forDemo().firstServer();
+        List<ChildProcess> nodes = new ArrayList<>();
+        for (int node = 0; node < NODES; node++) {
+            String text = NODE.formatted(
+                    node, admin(node), web(node), gossip(node), gossip(0), a.address(), b.address(), east.port());
+            nodes.add(millrace(
+                    "run",
+                    Files.writeString(directory.resolve("n" + node + ".yaml"), text)
+                            .toString()));
+        }
+        for (int node = 0; node < NODES; node++) {
+            ChildProcess process = nodes.get(node);
+            int index = node;
+            Await.until(PATIENCE, () -> "a start: " + process.lines(), () -> process.count("listener web") > 0);
+            Await.until(PATIENCE, () -> "a whole cluster: " + process.lines(), () -> isReady(get(index, "/status")));
+        }
+    }
+
+    private static boolean isReady(JsonNode status) {
+        return status.at("/cluster/peers").size() == NODES - 1
+                && status.at("/pools/0/zones/0/endpoints/0/share").asInt() == 100
+                && status.at("/pools/0/zones/1/endpoints/0/health").asText().equals("up");
+    }
+
+    private void startLoad(LoggingClient http, LoggingClient dns) throws IOException {
+        for (int node = 0; node < NODES; node++) {
+            RawClient connection = keep(RawClient.connect(new InetSocketAddress(getLoopbackAddress(), web(node))));
+            DnsClient resolver = new DnsClient(new InetSocketAddress("127.0.0.2", web(node)));
+            http.repeat(node, REQUEST_INTERVAL, () -> {
+                WireResponse response = connection.exchange("GET / HTTP/1.1\r\nHost: shop\r\n\r\n");
+                return response.status() == 200 ? response.text() : "status " + response.status();
+            });
+            dns.repeat(node, QUERY_INTERVAL, () -> String.join(" ", resolver.resolve(WWW)));
+        }
+        keep(http);
+        keep(dns);
+    }
+
+    private JsonNode report() {
+        return get(0, "/drills/reports/latest");
+    }
+
+    private JsonNode get(int node, String path) {
+        try (RawClient client = RawClient.connect(new InetSocketAddress(getLoopbackAddress(), admin(node)))) {
+            WireResponse response = client.exchange("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+            return new ObjectMapper().readTree(response.body());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ChildProcess millrace(String... arguments) throws IOException {
+        return keep(CommandProcess.start(arguments));
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private int admin(int node) {
+        return firstPort + node;
+    }
+
+    /** HTTP; DNS has the same number on another address. */
+    private int web(int node) {
+        return firstPort + NODES + node;
+    }
+
+    private int gossip(int node) {
+        return firstPort + 2 * NODES + node;
+    }
+}
