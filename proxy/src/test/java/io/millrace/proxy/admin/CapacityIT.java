@@ -116,7 +116,7 @@ class CapacityIT {
             try (AdminNode node = start("lb", text)) {
                 assertThat(node.json("/capacity").path("carried").asText()).isEqualTo("unknown");
                 send(node);
-                await(node, "/events", events -> events.toString().contains("capacity-short"));
+                await(node, "/events", events -> events.toString().contains("CAPACITY_SHORT"));
                 assertThat(node.change("/zones/a", "{\"state\": \"draining\"}")
                                 .at("/warnings/0")
                                 .asText())
@@ -125,7 +125,7 @@ class CapacityIT {
 
                 node.edit(text.replace("1/h", "1M"));
                 node.change("/reload", "{}");
-                await(node, "/events", events -> events.toString().contains("capacity-restored"));
+                await(node, "/events", events -> events.toString().contains("CAPACITY_RESTORED"));
                 assertThat(node.json("/capacity").path("carried").asText()).isEqualTo("yes");
             }
             try (AdminNode node = start("lb", text)) {
