@@ -50,7 +50,7 @@ public final class EveryMeter implements AutoCloseable {
                 pools:
                   - name: app
                     affinity: { table: { on: source } }
-                    zones: [ { name: a, endpoints: [ "%2$s" ] } ]
+                    zones: [ { name: a, capacity: 1M, endpoints: [ "%2$s" ] } ]
                   - name: new
                     via: line
                     upstream-protocol: h2
