@@ -52,10 +52,18 @@ public final class ChildNode implements AutoCloseable {
     /** The child's side: runs until its input ends. */
     public static void main(String[] arguments) throws Exception {
         CapturedLog.attached();
+        loadSamplingClasses();
         Node node = Node.start(TestNode.config(2, Files.readString(Path.of(arguments[0]))));
         System.out.println(READY + node.addresses("web").get(0).getPort());
         System.in.read();
         node.stop(Duration.ZERO);
+    }
+
+    /** Classes lie in files here, not in an open jar, and the first load sample may come when no descriptor is free. */
+    private static void loadSamplingClasses() throws ClassNotFoundException {
+        for (String name : List.of("capacity.DemandMessage", "capacity.Peaks", "capacity.LoadSampler", "config.Workload")) {
+            var unused = Class.forName("io.millrace.proxy." + name).getNestMembers();
+        }
     }
 
     private void read() {
