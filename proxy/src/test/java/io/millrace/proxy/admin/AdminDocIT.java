@@ -97,7 +97,8 @@ class AdminDocIT {
             assertThat(failed)
                     .satisfiesExactly(
                             alone -> assertThat(alone).startsWith("404").endsWith("/cluster"),
-                            calm -> assertThat(calm).startsWith("409").endsWith("/failback"));
+                            calm -> assertThat(calm).startsWith("409").endsWith("/failback"),
+                            noReport -> assertThat(noReport).startsWith("404").endsWith("/drills/reports/latest"));
         }
     }
 
