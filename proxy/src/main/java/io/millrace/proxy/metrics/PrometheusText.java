@@ -78,9 +78,9 @@ public final class PrometheusText {
     private void writeFamily(String name, Family family) {
         String help = family.id().getDescription();
         if (help != null) {
-            ByteBufUtil.writeUtf8(out, "# HELP " + name + " " + help + "\n");
+            out.writeCharSequence("# HELP " + name + " " + help + "\n", StandardCharsets.UTF_8);
         }
-        ByteBufUtil.writeUtf8(out, "# TYPE " + name + " " + type(family.id()) + "\n");
+        out.writeCharSequence("# TYPE " + name + " " + type(family.id()) + "\n", StandardCharsets.UTF_8);
         byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
         family.samples().forEach(samples -> samples.accept(encoded));
     }
@@ -144,7 +144,7 @@ public final class PrometheusText {
             return;
         }
         out.writeBytes(name);
-        ByteBufUtil.writeAscii(out, suffix);
+        out.writeCharSequence(suffix, StandardCharsets.US_ASCII);
         int brace = out.writerIndex();
         out.writeByte('{');
         labels.writeMerged(extra, out);
@@ -159,7 +159,7 @@ public final class PrometheusText {
         if (value == (long) value && value >= 0) {
             writeDigits((long) value);
         } else {
-            ByteBufUtil.writeAscii(out, text(value));
+            out.writeCharSequence(text(value), StandardCharsets.US_ASCII);
         }
         out.writeByte('\n');
     }
