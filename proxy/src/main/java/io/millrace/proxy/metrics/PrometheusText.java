@@ -8,7 +8,6 @@ import io.millrace.proxy.metrics.MeterTable.ValueColumn;
 import io.millrace.proxy.tally.Bounds;
 import io.millrace.proxy.tally.Histogram;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
