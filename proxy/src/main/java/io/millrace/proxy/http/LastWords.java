@@ -1,7 +1,7 @@
 package io.millrace.proxy.http;
 
+import io.millrace.proxy.http.wire.ReasonPhrases;
 import io.millrace.proxy.loop.Worker;
-import io.millrace.proxy.policy.ReasonPhrases;
 import io.millrace.proxy.socket.TcpSocket;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.millrace.proxy.policy;
 
 import io.millrace.proxy.http.wire.Progress;
+import io.millrace.proxy.http.wire.ReasonPhrases;
 import io.millrace.proxy.http.wire.ResponseHead;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package io.millrace.proxy.http.h2;
 
 import io.millrace.proxy.http.wire.DecodedHeader;
+import io.millrace.proxy.http.wire.ReasonPhrases;
 import io.millrace.proxy.http.wire.Refusal;
 import io.millrace.proxy.http.wire.ResponseHead;
 
@@ -76,9 +77,18 @@ public final class ResponseText implements FieldReceiver {
         } else {
             head.feed(line.bytes(), line.valueStart(), line.valueLength());
             add(' ');
+            addReasonPhrase(line.bytes(), line.valueStart());
         }
         endLine();
         return true;
+    }
+
+    /** HTTP/2 has no reason phrase. An empty one is valid in HTTP/1.1, but some clients take it for a failure. */
+    private void addReasonPhrase(byte[] b, int status) {
+        String phrase = ReasonPhrases.of(100 * (b[status] - '0') + 10 * (b[status + 1] - '0') + (b[status + 2] - '0'));
+        for (int i = 0; i < phrase.length(); i++) {
+            add(phrase.charAt(i));
+        }
     }
 
     private static boolean isSuccess(byte[] b, int status) {

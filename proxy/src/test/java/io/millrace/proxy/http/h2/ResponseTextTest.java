@@ -42,9 +42,15 @@ class ResponseTextTest {
         assertThat(refusalOf(":status", "404", "x-a", "1", "set-cookie", "a", "set-cookie", "b", "x-empty", ""))
                 .isNull();
         assertThat(written())
-                .isEqualTo("HTTP/1.1 404 \r\nx-a: 1\r\nset-cookie: a\r\nset-cookie: b\r\nx-empty: \r\n\r\n");
+                .isEqualTo("HTTP/1.1 404 Not Found\r\nx-a: 1\r\nset-cookie: a\r\nset-cookie: b\r\nx-empty: \r\n\r\n");
         assertThat(head.advance()).isEqualTo(Progress.COMPLETE);
         assertThat(head.status()).isEqualTo(404);
+    }
+
+    @Test
+    void anUnknownStatusHasNoReasonPhrase() {
+        assertThat(refusalOf(":status", "299")).isNull();
+        assertThat(written()).isEqualTo("HTTP/1.1 299 \r\n\r\n");
     }
 
     @Test
@@ -60,7 +66,7 @@ class ResponseTextTest {
     @Test
     void theRefusalOfATunnelIsAnAnswerLikeAnyOther() {
         assertThat(refusalOf(ACCEPT, ":status", "403")).isNull();
-        assertThat(written()).isEqualTo("HTTP/1.1 403 \r\n\r\n");
+        assertThat(written()).isEqualTo("HTTP/1.1 403 Forbidden\r\n\r\n");
     }
 
     @Test
@@ -111,6 +117,6 @@ class ResponseTextTest {
         assertThat(refusalOf(":status", "200", "x", "v".repeat(room))).isNull();
         assertThat(refusalOf(":status", "200", "x", "v".repeat(room + 1))).isEqualTo(Refusal.HEAD_TOO_LARGE);
         assertThat(refusalOf(":status", "204")).isNull();
-        assertThat(written()).isEqualTo("HTTP/1.1 204 \r\n\r\n");
+        assertThat(written()).isEqualTo("HTTP/1.1 204 No Content\r\n\r\n");
     }
 }
