@@ -35,7 +35,7 @@ public record LinkChoice(Set<String> active, Set<String> standby, Set<String> do
 
     record Candidate(String link, boolean backup, Condition condition) {}
 
-    /* A suspect link gives way only within its role: a backup takes over after a verdict, not after one lost packet. */
+    /* A suspect link gives way only within its role: one lost packet does not move traffic to a backup. */
     private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(
                     (Candidate each) -> each.condition() == Condition.SUSPECT ? Condition.WORKING : each.condition())
             .thenComparing(Candidate::backup)

@@ -34,6 +34,11 @@ final class LinkResults {
     private boolean waiting;
     private long waitingSinceNanos;
     private boolean overdue;
+
+    /** The start of the probe over another link that made this one overdue. */
+    private long overdueSinceNanos;
+
+    private boolean silent;
     private boolean blamed;
     private int drillFailures;
 
@@ -73,6 +78,11 @@ final class LinkResults {
     /** Whether its last probe failed, or is overdue while another link answers. */
     boolean suspect() {
         return failing() || overdue;
+    }
+
+    /** Whether it has answered none of {@code fall} probes, while the target has passed twice over another link. */
+    boolean silent() {
+        return silent;
     }
 
     boolean working() {
@@ -129,6 +139,7 @@ final class LinkResults {
         if (failed && !failing()) {
             failedAtNanos = startedNanos;
         } else if (!failed) {
+            silent = false;
             passingSinceNanos = passing() ? passingSinceNanos : nowNanos;
             roundTripNanos = nowNanos - startedNanos;
         }
@@ -144,8 +155,9 @@ final class LinkResults {
         if (!other.passing() || other.overdue) {
             return;
         }
-        long patienceNanos = Math.max(check.timing().fastInterval().toNanos(), PATIENCE_ROUND_TRIPS * roundTripNanos);
-        overdue |= waiting && other.lastStartNanos - waitingSinceNanos >= patienceNanos;
+        if (waiting) {
+            noteWaiting(other.lastStartNanos);
+        }
         if (failing()) {
             if (failedAtNanos - other.passingSinceNanos < 0) {
                 failedAtNanos = lastStartNanos;
@@ -154,6 +166,19 @@ final class LinkResults {
                     && failedAtNanos - other.passingSinceNanos >= 0
                     && other.lastStartNanos - failedAtNanos > 0
                     && !other.waitsSince(lastStartNanos);
+        }
+    }
+
+    /** A probe over another link, started at {@code passedNanos}, has passed while this link's are unanswered. */
+    private void noteWaiting(long passedNanos) {
+        long fastNanos = check.timing().fastInterval().toNanos();
+        long waitedNanos = passedNanos - waitingSinceNanos;
+        if (overdue) {
+            silent |= passedNanos - overdueSinceNanos >= fastNanos / 2
+                    && waitedNanos >= (check.timing().fall() - 1) * fastNanos;
+        } else if (waitedNanos >= Math.max(fastNanos, PATIENCE_ROUND_TRIPS * roundTripNanos)) {
+            overdue = true;
+            overdueSinceNanos = passedNanos;
         }
     }
 
@@ -178,7 +203,8 @@ final class LinkResults {
 
     /** Everything that decisions read, to detect a change without allocating. */
     int summary() {
-        return (alive() ? 64 : 0)
+        return (silent ? 128 : 0)
+                | (alive() ? 64 : 0)
                 | (health == Health.DOWN ? 32 : 0)
                 | (passing() ? 16 : 0)
                 | (suspect() ? 8 : 0)

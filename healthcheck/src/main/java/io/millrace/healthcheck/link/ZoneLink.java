@@ -132,7 +132,8 @@ final class ZoneLink {
     Condition condition(@Nullable LinkResults ofEndpoint) {
         boolean down = holdDown.state() == LinkState.DOWN
                 || (ofEndpoint != null && ofEndpoint.blamed() && ofEndpoint.failing());
-        boolean unanswered = ofEndpoint != null && ofEndpoint.health() == Health.DOWN && !ofEndpoint.passing();
+        boolean unanswered = ofEndpoint != null
+                && (ofEndpoint.silent() || (ofEndpoint.health() == Health.DOWN && !ofEndpoint.passing()));
         if (down) {
             return ofEndpoint != null && ofEndpoint.working() ? Condition.DOWN_BUT_ANSWERING : Condition.DOWN;
         }

@@ -32,6 +32,35 @@ class LinkMonitorTest {
     }
 
     @Test
+    void theBackupTakesOverWithinHalfASecondWhateverTheTimeout() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            LinkRig each = new LinkRig(seed).apply(100, 1000);
+            each.run(200 + 15 * seed);
+            each.deadLinks.addAll(Set.of("one", "two"));
+            each.run(500);
+            for (int step = 0; step < 100; step++) {
+                assertThat(each.active(1)).as("seed %d, step %d", seed, step).containsOnly("vpn");
+                each.run(20);
+            }
+        }
+    }
+
+    @Test
+    void oneLostProbeOnEachLineDoesNotMoveTrafficToTheBackup() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            LinkRig each = new LinkRig(seed).apply(100, 1000);
+            each.run(200 + 15 * seed);
+            each.deadLinks.addAll(Set.of("one", "two"));
+            each.run(80);
+            each.deadLinks.clear();
+            for (int step = 0; step < 150; step++) {
+                assertThat(each.active(1)).as("seed %d, step %d", seed, step).doesNotContain("vpn");
+                each.run(10);
+            }
+        }
+    }
+
+    @Test
     void trafficMovesToTheBackupAndReturnsAfterTheHoldDown() {
         rig.apply(100, 100).deadLinks.add("one");
         rig.run(500);
