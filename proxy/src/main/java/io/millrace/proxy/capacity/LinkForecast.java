@@ -46,16 +46,20 @@ final class LinkForecast {
 
     /** Lists the links that take over. */
     void predict(Outcome outcome) {
-        for (LinkLoss result : results) {
-            if (!result.remaining().isEmpty()) {
-                add(result, outcome);
-            }
-        }
+        addAll(results.stream().filter(result -> !result.remaining().isEmpty()).toList(), outcome);
     }
 
     /** Lists the links that are in use now. */
     void present(Outcome outcome) {
-        headroom.present().forEach(result -> add(result, outcome));
+        addAll(headroom.present(), outcome);
+    }
+
+    /** An idle zone leaves the verdict to the busy ones. */
+    private static void addAll(List<LinkLoss> all, Outcome outcome) {
+        all.forEach(result -> add(result, outcome));
+        if (!all.isEmpty() && all.stream().allMatch(result -> result.peakBitsPerSecond() == 0)) {
+            outcome.undecided();
+        }
     }
 
     private static void add(LinkLoss result, Outcome outcome) {
@@ -73,14 +77,11 @@ final class LinkForecast {
                 capacity,
                 capacity == null ? null : (Double) result.load(),
                 null);
-        if (outcome.links.contains(links)) {
-            return;
-        }
         outcome.links.add(links);
         Shortfall overload = Utilization.overload(links.name(), links);
         if (overload != null) {
             outcome.add(overload);
-        } else if (capacity == null || after == 0) {
+        } else if (capacity == null && after > 0) {
             outcome.undecided();
         }
     }

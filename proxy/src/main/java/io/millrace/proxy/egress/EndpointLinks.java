@@ -74,6 +74,7 @@ public final class EndpointLinks {
         for (Link link :
                 Stream.concat(nextPrimary.stream(), nextBackup.stream()).toList()) {
             LinkPath path = known.computeIfAbsent(link, LinkPath::new);
+            path.countFor(via.all());
             sourcesChanged |= path.sources(links.sources(link, address.getAddress()));
             boolean isPrimary = nextPrimary.contains(link);
             boolean sameRole = (isPrimary ? primary : backup).contains(link);

@@ -1,11 +1,13 @@
 package io.millrace.proxy.egress;
 
 import io.millrace.proxy.config.LinkConfig;
-import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.socket.ByteCounts;
 import io.millrace.proxy.socket.SocketBinding;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -14,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** A configured link with its counters. A reload keeps the object as long as the name stays. Threading: any thread. */
 @NullMarked
 public final class Link {
-    private final List<ByteCounts> bytesByWorker;
+    private final int workers;
+
+    /** The counts of each worker, for each list of links that a zone has named this link in. */
+    private final Map<List<String>, List<ByteCounts>> bytesByVia = new ConcurrentHashMap<>();
+
     private final LongAdder connections = new LongAdder();
     private final LongAdder connects = new LongAdder();
     private final LongAdder connectFailures = new LongAdder();
@@ -22,7 +28,7 @@ public final class Link {
 
     Link(LinkConfig config, int workers) {
         this.config = config;
-        this.bytesByWorker = Stream.generate(ByteCounts::new).limit(workers).toList();
+        this.workers = workers;
     }
 
     public String name() {
@@ -53,18 +59,33 @@ public final class Link {
         return new SocketBinding(source, device == null ? null : device.value(), mark == null ? 0 : mark.value());
     }
 
-    /** Only {@code worker} may add to them. */
-    public ByteCounts bytes(Worker worker) {
-        return bytesByWorker.get(worker.index());
+    /** The counts for the zones whose links are {@code via}, by worker. Each worker adds only to its own. */
+    List<ByteCounts> bytes(List<String> via) {
+        return bytesByVia.computeIfAbsent(
+                via, unused -> Stream.generate(ByteCounts::new).limit(workers).toList());
+    }
+
+    /** Each list of a zone's links, primary ones first, that has included this link. */
+    public Set<List<String>> vias() {
+        return Set.copyOf(bytesByVia.keySet());
     }
 
     /** TCP and UDP payload, with TLS records and without probes. */
     public long sentBytes() {
-        return bytesByWorker.stream().mapToLong(ByteCounts::sent).sum();
+        return bytesByVia.keySet().stream().mapToLong(this::sentBytes).sum();
+    }
+
+    /** The part of the zones whose links are {@code via}. */
+    public long sentBytes(List<String> via) {
+        return bytes(via).stream().mapToLong(ByteCounts::sent).sum();
     }
 
     public long receivedBytes() {
-        return bytesByWorker.stream().mapToLong(ByteCounts::received).sum();
+        return bytesByVia.keySet().stream().mapToLong(this::receivedBytes).sum();
+    }
+
+    public long receivedBytes(List<String> via) {
+        return bytes(via).stream().mapToLong(ByteCounts::received).sum();
     }
 
     /** Open TCP connections and UDP flows, including connects in progress. */

@@ -46,7 +46,7 @@ public final class LinkLease implements SocketAccount {
         this.source = source;
         this.worker = worker;
         this.datagrams = datagrams;
-        this.bytes = path.link().bytes(worker);
+        this.bytes = path.bytes(worker);
         this.openedNanos = worker.coarseNanos();
         path.link().connects().increment();
         count(1);

@@ -1,6 +1,8 @@
 package io.millrace.proxy.egress;
 
 import io.millrace.healthcheck.PassOver;
+import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.socket.ByteCounts;
 import io.millrace.proxy.socket.SocketBinding;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ final class LinkPath {
     private final LongAdder requests = new LongAdder();
     private final AtomicInteger turn = new AtomicInteger();
     private volatile List<Source> sources = List.of();
+    private volatile List<ByteCounts> bytesByWorker = List.of();
     private volatile boolean failing;
     private volatile boolean dropsPackets;
 
@@ -35,6 +38,15 @@ final class LinkPath {
     /** HTTP requests, TCP connections and UDP flows. */
     LongAdder requests() {
         return requests;
+    }
+
+    /** Counts the bytes of new connections for the zones whose links are {@code via}. */
+    void countFor(List<String> via) {
+        bytesByWorker = link.bytes(via);
+    }
+
+    ByteCounts bytes(Worker worker) {
+        return bytesByWorker.get(worker.index());
     }
 
     PassOver backoff() {

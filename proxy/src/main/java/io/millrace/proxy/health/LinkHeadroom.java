@@ -3,6 +3,7 @@ package io.millrace.proxy.health;
 import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.proxy.health.LinkRates.Traffic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -11,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The 50 % rule: could the remaining links carry the recent traffic if some were lost? Immutable.
  *
  * <p>It adds up the links at each instant and then takes the peak. A sum of peaks would count traffic twice that has
- * moved from one link to another. Bytes are not counted by zone, so all of a lost link's traffic is assumed to belong
- * to each zone that uses it.
+ * moved from one link to another. All of a lost link's traffic counts, except that of zones which move to other links.
  */
 @NullMarked
 public final class LinkHeadroom {
@@ -85,12 +86,11 @@ public final class LinkHeadroom {
     /** The load on the active links of each zone, without any loss. */
     public List<LinkLoss> present() {
         List<LinkLoss> results = new ArrayList<>();
-        zonesByVia.forEach((via, zones) -> {
-            List<String> active = via.activeWithout(Set.of());
-            if (!active.isEmpty()) {
-                results.add(result(zones, active, active));
+        for (List<Via> group : byRemainingLinks(Set.of(), via -> true)) {
+            if (!group.get(0).activeWithout(Set.of()).isEmpty()) {
+                results.add(result(group, Set.of()));
             }
-        });
+        }
         return results;
     }
 
@@ -105,29 +105,48 @@ public final class LinkHeadroom {
     }
 
     private List<LinkLoss> without(Set<String> lost, Predicate<Via> wanted) {
-        Set<String> stillActive = new HashSet<>();
-        zonesByVia.keySet().forEach(via -> stillActive.addAll(via.activeWithout(lost)));
-        List<LinkLoss> losses = new ArrayList<>();
-        zonesByVia.forEach((via, zones) -> {
-            if (wanted.test(via) && !Collections.disjoint(via.activeWithout(Set.of()), lost)) {
-                List<String> remaining = via.activeWithout(lost);
-                List<String> carried = via.all().stream()
-                        .filter(link -> remaining.contains(link) || !stillActive.contains(link))
-                        .toList();
-                losses.add(result(zones, remaining, carried));
-            }
-        });
-        losses.sort(WORST_FIRST);
-        return losses;
+        Predicate<Via> affected = via -> !Collections.disjoint(via.activeWithout(Set.of()), lost);
+        return byRemainingLinks(lost, wanted.and(affected)).stream()
+                .map(group -> result(group, lost))
+                .sorted(WORST_FIRST)
+                .toList();
     }
 
-    /** {@code carried} are the links whose traffic the remaining ones would carry. */
-    private LinkLoss result(List<String> zones, List<String> remaining, List<String> carried) {
-        Traffic peak = peakOf(carried);
-        Traffic former = peakOf(remaining);
+    private Collection<List<Via>> byRemainingLinks(Set<String> lost, Predicate<Via> wanted) {
+        Map<Set<String>, List<Via>> groups = new LinkedHashMap<>();
+        zonesByVia.keySet().stream()
+                .filter(wanted)
+                .forEach(via -> groups.computeIfAbsent(Set.copyOf(via.activeWithout(lost)), unused -> new ArrayList<>())
+                        .add(via));
+        return groups.values();
+    }
+
+    /** The zones of {@code group} are all left with the same links. */
+    private LinkLoss result(List<Via> group, Set<String> lost) {
+        List<String> remaining = group.get(0).activeWithout(lost);
+        Set<String> vacated = new HashSet<>();
+        if (!lost.isEmpty()) {
+            group.forEach(via -> vacated.addAll(via.all()));
+        }
+        Set<List<String>> elsewhere = new HashSet<>();
+        Set<List<String>> here = new HashSet<>();
+        for (Via via : zonesByVia.keySet()) {
+            List<String> next = via.activeWithout(lost);
+            next.forEach(vacated::remove);
+            (group.contains(via) || !Collections.disjoint(next, remaining) ? here : elsewhere).add(via.all());
+        }
+        elsewhere.removeAll(here);
+        List<String> movingElsewhere = vacated.stream()
+                .flatMap(link -> elsewhere.stream().map(via -> LinkRates.partKey(link, via)))
+                .toList();
+        Traffic peak =
+                peakOf(Stream.concat(remaining.stream(), vacated.stream()).toList(), movingElsewhere);
+        Traffic former = peakOf(remaining, List.of());
         boolean sent = peak.sent() > peak.received();
         return new LinkLoss(
-                List.copyOf(zones),
+                group.stream()
+                        .flatMap(via -> zonesByVia.getOrDefault(via, List.of()).stream())
+                        .toList(),
                 remaining,
                 sent,
                 sent ? peak.sent() : peak.received(),
@@ -135,16 +154,14 @@ public final class LinkHeadroom {
                 bandwidthOf(remaining));
     }
 
-    private Traffic peakOf(List<String> links) {
-        Traffic peak = Traffic.NONE;
-        for (Map<String, Traffic> sample : samples) {
-            Traffic sum = Traffic.NONE;
-            for (String link : links) {
-                sum = sum.plus(sample.getOrDefault(link, Traffic.NONE));
-            }
-            peak = peak.max(sum);
-        }
-        return peak;
+    private Traffic peakOf(List<String> links, List<String> excludedParts) {
+        return samples.stream()
+                .map(sample -> sum(sample, links).minus(sum(sample, excludedParts)))
+                .reduce(Traffic.NONE, Traffic::max);
+    }
+
+    private static Traffic sum(Map<String, Traffic> sample, List<String> keys) {
+        return keys.stream().map(key -> sample.getOrDefault(key, Traffic.NONE)).reduce(Traffic.NONE, Traffic::plus);
     }
 
     private long bandwidthOf(List<String> links) {

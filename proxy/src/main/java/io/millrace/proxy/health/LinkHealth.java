@@ -225,8 +225,7 @@ public final class LinkHealth {
 
     private void sample() {
         long nowNanos = NanoClock.now();
-        Map<String, Traffic> bytes = links.stream()
-                .collect(Collectors.toMap(Link::name, link -> new Traffic(link.sentBytes(), link.receivedBytes())));
+        Map<String, Traffic> bytes = LinkRates.readBytes(links);
         rates.add(bytes, nowNanos);
         Links all = registry;
         if (all != null) {

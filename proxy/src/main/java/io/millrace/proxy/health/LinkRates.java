@@ -1,5 +1,6 @@
 package io.millrace.proxy.health;
 
+import io.millrace.proxy.egress.Link;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -8,7 +9,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The bit rates of all links, from readings of their byte counters once a second. */
+/**
+ * The bit rates of all links, from readings of their byte counters once a second. A sample has each link's total under
+ * its name, and the parts of that total under {@link #partKey}.
+ */
 @NullMarked
 final class LinkRates {
 
@@ -23,6 +27,10 @@ final class LinkRates {
 
         Traffic plus(Traffic other) {
             return new Traffic(sent + other.sent, received + other.received);
+        }
+
+        Traffic minus(Traffic other) {
+            return new Traffic(Math.max(0, sent - other.sent), Math.max(0, received - other.received));
         }
 
         Traffic max(Traffic other) {
@@ -49,6 +57,25 @@ final class LinkRates {
     private final Deque<Map<Direction, Map<String, Traffic>>> hours = new ArrayDeque<>();
 
     private long sampleCount;
+
+    /** Names the traffic on {@code link} of the zones whose links are {@code via}. */
+    static String partKey(String link, List<String> via) {
+        return link + " of " + via;
+    }
+
+    static Map<String, Traffic> readBytes(List<Link> links) {
+        Map<String, Traffic> bytes = new HashMap<>();
+        for (Link link : links) {
+            Traffic total = Traffic.NONE;
+            for (List<String> via : link.vias()) {
+                Traffic part = new Traffic(link.sentBytes(via), link.receivedBytes(via));
+                bytes.put(partKey(link.name(), via), part);
+                total = total.plus(part);
+            }
+            bytes.put(link.name(), total);
+        }
+        return bytes;
+    }
 
     void add(Map<String, Traffic> bytesByLink, long nowNanos) {
         Reading first = readings.size() < INTERVALS_PER_RATE ? readings.peekFirst() : readings.pollFirst();

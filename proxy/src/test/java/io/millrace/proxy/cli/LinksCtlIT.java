@@ -115,6 +115,19 @@ class LinksCtlIT {
     }
 
     @Test
+    void aDrillIsAbortedWhenTheOtherLineReallyFails() throws Exception {
+        try (RecordingBackend router = RecordingBackend.start(BackendScript.ok(""))) {
+            start(", health-check: { type: tcp, address: 127.0.0.1, port: " + router.port()
+                    + ", interval: 50ms, timeout: 10s }");
+            node.change("/drills/start", "{\"plan\": \"" + plan().replace("line-1", "line-2") + "\"}");
+            assertThat(activeLinks()).containsOnly("line-1");
+            router.refuse();
+            Await.until("line-2 is back", () -> activeLinks().equals(List.of("line-2")));
+            Await.until("the reason", () -> run(0, "ctl events").contains("has really failed"));
+        }
+    }
+
+    @Test
     @Tag("lab")
     void tooMuchLoadForOneLineWarnsAndRefusesADrill() throws Exception {
         start("");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LinkHeadroomTest {
@@ -49,6 +50,37 @@ class LinkHeadroomTest {
                 .containsExactly(new LinkLoss(List.of("erp/dc"), List.of("vpn"), true, 300, 0, 200));
         assertThat(headroom.without(Set.of("one", "vpn"))).isEmpty();
         assertThat(headroom.without(Set.of("two", "vpn")).get(0).describe()).contains("erp/dc would have no link");
+    }
+
+    private static Stream<ZoneLinkStatus> zone(String name, String... links) {
+        return Stream.of(links)
+                .map(link -> new ZoneLinkStatus(
+                        link, "erp", name, link.equals("vpn"), LinkState.UP, true, false, false, "", 0, false));
+    }
+
+    @Test
+    void anIdleZoneIsNotChargedWithTheTrafficOfABusyOneOnTheSameLink() {
+        Traffic busy = new Traffic(400, 0);
+        LinkHeadroom headroom = new LinkHeadroom(
+                Stream.concat(zone("idle", "one", "vpn"), zone("busy", "one", "two"))
+                        .toList(),
+                BANDWIDTHS,
+                List.of(Map.of("one", busy, "two", busy, LinkRates.partKey("one", List.of("one", "two")), busy)));
+        assertThat(headroom.ofRedundantZones("one"))
+                .containsExactly(
+                        new LinkLoss(List.of("erp/busy"), List.of("two"), true, 800, 400, 1000),
+                        new LinkLoss(List.of("erp/idle"), List.of("vpn"), false, 0, 0, 200));
+    }
+
+    @Test
+    void zonesThatAreLeftWithTheSameLinksGiveOneResult() {
+        Traffic each = new Traffic(150, 0);
+        LinkHeadroom headroom = new LinkHeadroom(
+                Stream.concat(zone("a", "one", "vpn"), zone("b", "two", "vpn")).toList(),
+                BANDWIDTHS,
+                List.of(Map.of("one", each, "two", each)));
+        assertThat(headroom.without(Set.of("one", "two")))
+                .containsExactly(new LinkLoss(List.of("erp/a", "erp/b"), List.of("vpn"), true, 300, 0, 200));
     }
 
     @Test
