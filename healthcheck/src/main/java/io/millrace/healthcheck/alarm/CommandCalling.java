@@ -7,6 +7,7 @@ import io.millrace.healthcheck.command.Run;
 import io.millrace.healthcheck.event.Transition;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Calls by running a program: the event as JSON on its input, the gist of it in its environment. */
@@ -38,7 +39,8 @@ final class CommandCalling implements Calling {
                 "MILLRACE_EVENT", message.event(),
                 "MILLRACE_POOL", printable(transition.pool()),
                 "MILLRACE_SUBJECT", printable(transition.subject()),
-                "MILLRACE_SUPPRESSED", String.valueOf(message.suppressed()));
+                "MILLRACE_SUPPRESSED", String.valueOf(message.suppressed()),
+                "MILLRACE_DRILL", printable(Objects.requireNonNullElse(transition.drill(), "")));
     }
 
     private static String printable(String text) {

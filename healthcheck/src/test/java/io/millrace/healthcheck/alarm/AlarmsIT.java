@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.healthcheck.alarm.Alarm.Call;
+import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.testing.Await;
 import io.millrace.healthcheck.testing.Script;
@@ -138,6 +139,18 @@ class AlarmsIT {
         assertThat(Files.readString(out))
                 .isEqualTo("pager ENDPOINT_DOWN api zone-a/10.0.0.1:80 0\n"
                         + EventJson.of(new Message("pager", Transitions.down(1), 0)));
+    }
+
+    @Test
+    void aProgramKnowsTheDrillThatCausedTheEvent() throws IOException {
+        Path out = directory.resolve("out");
+        alarms.apply(List.of(command(PATIENT, "echo \"[$MILLRACE_DRILL]\" >> " + out)));
+
+        alarms.onTransition(Transitions.down(1));
+        alarms.onTransition(Transitions.down(2, Cause.ofDrill("lose-a", "marked unavailable")));
+
+        awaitCounts(new AlarmCounts(2, 0, 0, 0, 0));
+        assertThat(Files.readAllLines(out)).containsExactly("[]", "[lose-a]");
     }
 
     @Test

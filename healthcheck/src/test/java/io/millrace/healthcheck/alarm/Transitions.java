@@ -13,6 +13,10 @@ final class Transitions {
     private Transitions() {}
 
     static Transition down(long sequence) {
+        return down(sequence, Cause.seen("L4 refused x3"));
+    }
+
+    static Transition down(long sequence, Cause cause) {
         return new Transition(
                 sequence,
                 Instant.parse("2026-03-01T10:00:00Z"),
@@ -21,7 +25,7 @@ final class Transitions {
                 "zone-a/10.0.0.1:80",
                 "UP",
                 "DOWN",
-                List.of(Cause.seen("L4 refused x3")),
+                List.of(cause),
                 Times.ofVerdict(1_500_000_000),
                 true);
     }
