@@ -89,6 +89,9 @@ final class DrillCommand {
         if (hold && html != null) {
             throw CommandFailure.misused("--html: a hold has its report later (expected: `millrace drill report`)");
         }
+        if (html != null && !canWrite(html)) {
+            throw CommandFailure.misused("--html: " + html + " (expected: a writable file in an existing directory)");
+        }
         AdminClient client = admin.client();
         Map<String, Object> body = because(reason);
         body.put("force", force);
@@ -184,6 +187,14 @@ final class DrillCommand {
         } else {
             write(report, output);
         }
+    }
+
+    private static boolean canWrite(Path file) {
+        if (Files.exists(file)) {
+            return !Files.isDirectory(file) && Files.isWritable(file);
+        }
+        Path directory = file.toAbsolutePath().getParent();
+        return directory != null && Files.isDirectory(directory) && Files.isWritable(directory);
     }
 
     private static void write(String report, Path output) throws CommandFailure {

@@ -65,6 +65,18 @@ final class DrillCommandIT {
     }
 
     @Test
+    void aReportFileThatCannotBeWrittenIsRefusedBeforeTheDrillStarts() throws IOException {
+        String plan = plan("{ fail: { address-pool: east }, duration: 1s }");
+
+        for (Path page : List.of(directory, directory.resolve("missing/report.html"))) {
+            assertThat(millrace(2, "drill", "run", plan, "--html", page.toString()))
+                    .contains("a writable file");
+        }
+
+        assertThat(millrace(0, "drill", "status")).isEqualTo("no drill is running\n");
+    }
+
+    @Test
     void aRefusedPlanNeedsForceWhichIsAudited() throws IOException {
         CapturedLog log = CapturedLog.attached();
         String plan = plan("fail: [ { address-pool: west } ]");
