@@ -11,14 +11,22 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Drills on real processes in network namespaces end although the command dies, or a node is cut off or restarts. */
+/**
+ * Drills on real processes in network namespaces end although the command dies, or a node is cut off or restarts.
+ *
+ * <p>The order keeps short drills away from a partition that is still healing: they could end before they arrive.
+ */
 @Tag("lab")
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DrillRollbackIT {
 
     private static final String ZONES = """
@@ -87,6 +95,7 @@ final class DrillRollbackIT {
     }
 
     @Test
+    @Order(1)
     void endsAlthoughTheCommandIsKilledAndANodeIsCutOff(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(directory.resolve("plan.yaml"), plan("killed", "4s"));
         List<String> command = new ArrayList<>(lab.lan().on(1));
@@ -106,6 +115,7 @@ final class DrillRollbackIT {
     }
 
     @Test
+    @Order(2)
     void aNodeThatMissedTheStopDoesNotBringTheDrillBackOrEndTheNextOne() {
         startDrill(1, "stale", "1h");
         awaitLog(2, "DRILL_STARTED", "stale");
@@ -124,8 +134,9 @@ final class DrillRollbackIT {
     }
 
     @Test
+    @Order(3)
     void aNodeThatIsKilledAndRestartedEndsTheDrillWithoutTheNodeThatStartedIt() throws IOException {
-        startDrill(1, "restart", "10s");
+        startDrill(1, "restart", "8s");
         awaitLog(2, "DRILL_STARTED", "restart");
         lab.kill(2);
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
 import com.networknt.schema.ValidationMessage;
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** What the document that a node serves says of its own answers. */
 final class ServedSchema {
@@ -21,6 +23,8 @@ final class ServedSchema {
     private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(VersionFlag.V202012);
     private static final JsonNode DOCUMENT = document();
     private static final JsonNode REFUSED = DOCUMENT.at("/components/responses/Problem");
+
+    private static final Map<JsonNode, JsonSchema> COMPILED = new ConcurrentHashMap<>();
 
     private ServedSchema() {}
 
@@ -61,12 +65,17 @@ final class ServedSchema {
         if (schema.isMissingNode()) {
             throw new AssertionError(what + " is not in the document: " + value);
         }
-        ObjectNode whole = schema.deepCopy();
-        whole.set("$defs", DOCUMENT.at("/components/schemas"));
-        Set<ValidationMessage> breaches = FACTORY.getSchema(whole).validate(value);
+        Set<ValidationMessage> breaches =
+                COMPILED.computeIfAbsent(schema, ServedSchema::compile).validate(value);
         if (!breaches.isEmpty()) {
             throw new AssertionError(what + ": " + breaches + " in " + value);
         }
+    }
+
+    private static JsonSchema compile(JsonNode schema) {
+        ObjectNode whole = schema.deepCopy();
+        whole.set("$defs", DOCUMENT.at("/components/schemas"));
+        return FACTORY.getSchema(whole);
     }
 
     private static JsonNode read(byte[] json) {
