@@ -3,6 +3,7 @@ package io.millrace.gtm.manager;
 import io.millrace.gtm.answer.AddressPoolStatus;
 import io.millrace.gtm.answer.AddressStatus;
 import io.millrace.gtm.answer.AddressStatus.State;
+import io.millrace.gtm.answer.AnswerForecast;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.model.AddressId;
@@ -50,7 +51,7 @@ final class SurvivorWatch {
             survivors.forEach(pool -> pools.put(pool.name(), pool));
             if (!survivors.isEmpty()) {
                 served.add(policy.id());
-            } else if (problem == null && withSurvivor.contains(policy.id())) {
+            } else if (problem == null && (withSurvivor.contains(policy.id()) || leftWithNothing(policy))) {
                 problem = "policy " + policy.id().policy() + " of "
                         + policy.id().service() + " has no other available address pool left";
             }
@@ -65,6 +66,12 @@ final class SurvivorWatch {
         if (problem != null) {
             drill.onRealFailure().accept(problem);
         }
+    }
+
+    /** Only the node that started the drill has checked the plan, against its own health results of that moment. */
+    private boolean leftWithNothing(PolicyStatus policy) {
+        return !drill.forced()
+                && !AnswerForecast.failedAnswers(policy, Set.of()).isEmpty();
     }
 
     private @Nullable String failedAddress(AnswerTable table) {

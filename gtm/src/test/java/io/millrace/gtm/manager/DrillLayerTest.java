@@ -34,6 +34,7 @@ final class DrillLayerTest {
     private final List<TrafficEvent> events = new ArrayList<>();
     private final List<String> realFailures = new ArrayList<>();
     private String dead = "";
+    private boolean forced;
     private long nowNanos;
     private TrafficManager manager;
 
@@ -80,7 +81,7 @@ final class DrillLayerTest {
     }
 
     private void drill(boolean byProbes) {
-        manager.setDrill(new AddressPoolDrill("test", Set.of("a"), byProbes, true, realFailures::add));
+        manager.setDrill(new AddressPoolDrill("test", Set.of("a"), byProbes, true, forced, realFailures::add));
     }
 
     private PoolRole role() {
@@ -125,6 +126,19 @@ final class DrillLayerTest {
 
         assertThat(role()).isEqualTo(PoolRole.BACKUP);
         assertThat(realFailures).isEmpty();
+    }
+
+    @Test
+    void aPolicyWithNothingLeftFromTheStartIsReportedUnlessTheDrillIsForced() {
+        settle(B);
+        forced = true;
+        drill(false);
+        assertThat(realFailures).isEmpty();
+
+        forced = false;
+        drill(false);
+
+        assertThat(realFailures).singleElement().asString().endsWith("has no other available address pool left");
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param byProbes whether a member stays in until {@code fall} of its probes have been counted as failed
  * @param rehearsal false for a real incident. In a rehearsal a request may still use these members after all others
  *     have failed it, and the survivors are checked at their fast interval
+ * @param forced whether the operator accepts that a pool has nothing left from the start
  * @param targets takes a pool's name and a member. It is asked on the health loop whenever plans are applied
  * @param onRealFailure gets a description when a member that carries the traffic of an affected pool really fails, or
  *     none is left. It runs on the health loop and must not block
@@ -21,5 +22,6 @@ public record InjectedFailure(
         String drill,
         boolean byProbes,
         boolean rehearsal,
+        boolean forced,
         BiPredicate<String, MemberPlan> targets,
         Consumer<String> onRealFailure) {}

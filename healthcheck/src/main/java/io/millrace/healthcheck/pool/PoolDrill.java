@@ -114,6 +114,7 @@ final class PoolDrill {
         double[] shares = routing.shares(members.size());
         Set<Member> nowCarrying = new HashSet<>();
         boolean survivor = false;
+        boolean nothingLeft = true;
         String problem = null;
         for (Member member : members) {
             if (targets.contains(member)) {
@@ -122,6 +123,7 @@ final class PoolDrill {
             boolean usable = member.availability() == Availability.AVAILABLE
                     || (member.availability() == Availability.RESERVE && member.health() == Health.UNKNOWN);
             survivor |= usable;
+            nothingLeft &= member.health() == Health.DOWN || member.availability() == Availability.CLOSED;
             // Until the targets are out, it is not known which survivors will get their traffic.
             if (usable && (shares[member.index()] > 0 || !undetected.isEmpty())) {
                 nowCarrying.add(member);
@@ -129,7 +131,8 @@ final class PoolDrill {
                 problem = "endpoint " + member.plan().name() + " of pool " + pool + " " + describeFailure(member);
             }
         }
-        if (problem == null && hadSurvivor && !survivor) {
+        // Only the node that started the drill has checked the plan, against its own health results of that moment.
+        if (problem == null && ((hadSurvivor && !survivor) || (nothingLeft && !failure.forced()))) {
             problem = "pool " + pool + " has no other available endpoint left";
         }
         Set<Member> before = carrying;

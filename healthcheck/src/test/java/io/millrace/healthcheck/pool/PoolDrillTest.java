@@ -22,6 +22,8 @@ final class PoolDrillTest {
     private final List<Integer> holds = new ArrayList<>();
     private final List<String> realFailures = new ArrayList<>();
 
+    private boolean forced;
+
     private void startPool() {
         TierPolicy manual = new TierPolicy(
                 1.4, MonitorRig.TIERS.minAvailable(), Duration.ofMinutes(5), 25, Duration.ofSeconds(1), true, 0, false);
@@ -33,7 +35,7 @@ final class PoolDrillTest {
 
     private void drill(int tier, boolean byProbes) {
         rig.monitor.setDrill(new InjectedFailure(
-                "test", byProbes, true, (pool, member) -> member.tier() == tier, realFailures::add));
+                "test", byProbes, true, forced, (pool, member) -> member.tier() == tier, realFailures::add));
     }
 
     private void endDrill() {
@@ -138,6 +140,20 @@ final class PoolDrillTest {
         rig.run(Duration.ofMillis(1_600));
 
         assertThat(realFailures).containsExactly("endpoint b0 of pool web is DOWN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPoolWithNothingLeftFromTheStartIsReportedUnlessTheDrillIsForced(boolean force) {
+        startPool();
+        rig.kill(1);
+        rig.run(SETTLING);
+        forced = force;
+
+        drill(0, false);
+
+        assertThat(realFailures.contains("pool web has no other available endpoint left"))
+                .isNotEqualTo(force);
     }
 
     @Test

@@ -265,7 +265,7 @@ public final class Drills {
             events.started(drill);
         }
         notifyListeners(listener -> listener.onStarted(drill, resumed));
-        health.setDrill(drill.plan(), !drill.hold(), onRealFailure(drill));
+        health.setDrill(drill.plan(), !drill.hold(), drill.forced(), onRealFailure(drill));
         injectIntoDns(drill);
     }
 
@@ -279,6 +279,7 @@ public final class Drills {
                                     Set.copyOf(drill.plan().addressPools()),
                                     drill.plan().depth() == DrillPlan.Depth.PROBE,
                                     !drill.hold(),
+                                    drill.forced(),
                                     onRealFailure(drill)));
         }
     }

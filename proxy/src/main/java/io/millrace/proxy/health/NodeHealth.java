@@ -228,10 +228,12 @@ public final class NodeHealth implements AutoCloseable {
     }
 
     /** Fails the endpoints and links of a plan. The other arguments are those of {@link InjectedFailure}. */
-    public synchronized void setDrill(DrillPlan plan, boolean standBy, Consumer<String> onRealFailure) {
+    public synchronized void setDrill(
+            DrillPlan plan, boolean rehearsal, boolean forced, Consumer<String> onRealFailure) {
         drilled.follow(plan);
         boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
-        monitor.setDrill(new InjectedFailure(plan.name(), byProbes, standBy, drilled::contains, onRealFailure));
+        monitor.setDrill(
+                new InjectedFailure(plan.name(), byProbes, rehearsal, forced, drilled::contains, onRealFailure));
         linkDrill.start(plan, onRealFailure);
         shown = read();
     }

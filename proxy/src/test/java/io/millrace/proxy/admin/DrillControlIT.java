@@ -6,11 +6,15 @@ import static io.millrace.proxy.admin.TwoZones.whoServes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.config.DrillPlanReader;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -113,6 +117,50 @@ final class DrillControlIT {
         node.change("/reload", "{}");
 
         awaitValue(node, "/drills", "/last/end/detail", "a reload removed zone a");
+    }
+
+    @Test
+    void aTimedDrillResumesAfterARestartWithItsEndTimeAndItsAbortRules() throws Exception {
+        AdminNode node = start("n0", "");
+        JsonNode started = node.change("/drills/start", START).path("drill");
+        zones.stop(node);
+
+        AdminNode restarted = start("n0", "");
+        assertThat(read(restarted, "/drills", "/running/id")).isEqualTo(started.path("id"));
+        assertThat(read(restarted, "/drills", "/running/endsAt")).isEqualTo(started.path("endsAt"));
+        assertThat(whoServes(restarted)).isEqualTo("backup");
+        zones.backupCheck.passes(false);
+        awaitValue(restarted, "/drills", "/last/end/reason", "real-failure");
+        assertThat(whoServes(restarted)).isEqualTo("primary");
+        zones.backupCheck.passes(true);
+        zones.stop(restarted);
+
+        assertThat(read(start("n0", ""), "/drills", "").has("running")).isFalse();
+    }
+
+    /** Starts a drill as if the clock of the node that started it differed from this one. */
+    private static void startWithClockOffset(AdminNode node, String duration, Duration offset) throws Exception {
+        DrillPlan plan = DrillPlanReader.read("plan", "{ fail: [ { zone: a } ], duration: " + duration + " }", null);
+        node.node()
+                .drills()
+                .start(
+                        plan,
+                        false,
+                        false,
+                        new Origin("alice", "", "", Instant.now().plus(offset)));
+    }
+
+    @Test
+    void aWrongClockCannotProlongADrill() throws Exception {
+        AdminNode node = start("n0", "");
+        startWithClockOffset(node, "1m", Duration.ofMinutes(-10));
+        assertThat(read(node, "/drills", "").has("running")).isFalse();
+        assertThat(whoServes(node)).isEqualTo("primary");
+
+        startWithClockOffset(node, "1s", Duration.ofMinutes(10));
+
+        awaitValue(node, "/drills", "/last/end/reason", "expired");
+        assertThat(whoServes(node)).isEqualTo("primary");
     }
 
     @Test
