@@ -55,11 +55,22 @@ final class PoolForecast {
         this.now = shares(Set.of());
     }
 
-    /** The zones that are failure domains: none in a pool that lists only endpoints. */
+    /**
+     * The zones whose loss the N-1 check judges. A pool that lists only endpoints has none. Nor has a pool with one zone
+     * and no capacity: it is not meant to survive that loss, and would make the answer a permanent no.
+     */
     List<String> zones() {
         List<String> zones =
                 pool.config().zones().stream().map(ZoneConfig::name).toList();
-        return zones.equals(List.of(IMPLICIT_ZONE)) ? List.of() : zones;
+        boolean exempt = zones.size() == 1 && (zones.contains(IMPLICIT_ZONE) || !hasCapacity(zones.get(0)));
+        return exempt ? List.of() : zones;
+    }
+
+    private boolean hasCapacity(String zone) {
+        return capacity.ofZone(name, zone).known()
+                || endpoints.stream()
+                        .anyMatch(
+                                endpoint -> capacity.ofEndpoint(name, endpoint).known());
     }
 
     /** The names of the members that these losses take away. */

@@ -167,6 +167,16 @@ class WhatIfTest {
     }
 
     @Test
+    void theOnlyZoneOfAPoolIsCheckedOnlyIfItHasACapacity() {
+        String zone = "zones: [ { name: a, endpoints: [ 10.0.0.1:80 ] } ]";
+        assertThat(CapacityCheck.of(pool(zone, 300), true, 1).problems()).isEmpty();
+        assertThat(pool(zone, 300).without(List.of(ZONE_A)).carried()).isEqualTo(Carried.NO);
+        assertThat(CapacityCheck.of(pool(zone.replace("a,", "a, capacity: 900,"), 300), true, 1)
+                        .carried())
+                .isEqualTo(Carried.NO);
+    }
+
+    @Test
     void anAddressPoolHandsItsDemandToTheBackup() {
         String policies = "{ from: [ 203.0.113.0/24 ], default: west, backup: east }, { default: east, backup: west }";
         String east = ", demand: 600, capacity: 1000";

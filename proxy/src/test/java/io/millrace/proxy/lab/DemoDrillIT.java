@@ -36,6 +36,9 @@ class DemoDrillIT {
             }
             assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isLessThan(Duration.ofSeconds(30));
             assertThat(directory.resolve("demo-drill.html")).content().contains("<svg", "zone-a", "zone-b", "region-a");
+            assertThat(demo.lines())
+                    .as("only the drill may raise a capacity alarm")
+                    .noneMatch(line -> line.contains("CAPACITY_SHORT") && !line.contains("lose-zone-a"));
         }
     }
 }
