@@ -113,6 +113,11 @@ public final class NodeCapacity {
         return tracker.report(addressPool, balancer, load, NanoClock.now() + validity.toNanos());
     }
 
+    /** The load that the balancers of each address pool report now. */
+    Map<String, Workload> reportedLoads() {
+        return tracker.demand(Map.of()).reported();
+    }
+
     /** Forgets the peak demand, on all nodes of a cluster. */
     public void resetPeaks() {
         tracker.reset(WallClock.source().millis());

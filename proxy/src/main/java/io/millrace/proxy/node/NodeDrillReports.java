@@ -6,15 +6,18 @@ import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.capacity.Prediction;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.drill.DrillEnd;
 import io.millrace.proxy.drill.report.DrillReport;
 import io.millrace.proxy.drill.report.DrillReport.ShiftTimes;
 import io.millrace.proxy.drill.report.DrillReport.Verdict;
 import io.millrace.proxy.drill.report.DrillReports;
 import io.millrace.proxy.drill.report.TrafficSource;
+import io.millrace.proxy.health.LinkHeadroom;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.pool.Pool;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -152,6 +155,16 @@ final class NodeDrillReports implements NodePart<DrillReports> {
         @Override
         public Prediction predict(DrillPlan plan) {
             return node.capacity().whatIf().without(plan.fail());
+        }
+
+        @Override
+        public LinkHeadroom linkHeadroom() {
+            return node.health().links().headroom();
+        }
+
+        @Override
+        public Map<String, Workload> reportedLoads() {
+            return node.capacity().reportedLoads();
         }
 
         @Override

@@ -71,9 +71,15 @@ class DrillReportIT {
     @Test
     @Tag("lab")
     void aReportCountsWhatTheClientSentAndSurvivesARestart() throws Exception {
-        String text = text("n0", GtmSetup.twoRegions());
+        String text = text("n0", GtmSetup.twoRegions().replace("[ 198.51.100.1 ]", "[ 198.51.100.1 ], capacity: 900"));
         AdminNode node = start("n0", text);
         assertThat(node.get(LATEST).status()).isEqualTo(404);
+        node.change("/gtm/pools/west/demand", "{\"requests\": 70}");
+        Await.until(
+                "the demand is known",
+                () -> read(node, "/capacity", "/addressPools/0/loadNow/requests")
+                                .asInt()
+                        == 70);
         run(node, LOSE_A.replace("{ zone: a }", "{ zone: a }, { address-pool: east }"));
         send(node, 40, "backup");
         assertThat(GtmSetup.client(node.node()).resolve(GtmSetup.WWW)).containsExactly(GtmSetup.WEST);
@@ -87,6 +93,11 @@ class DrillReportIT {
                         + "\"failedDuringReturn\":0,\"dnsQueries\":1}");
         assertThat(report.at("/times/move90Millis").asLong(-1)).isZero();
         assertThat(report.at("/dns/0/during/0").asText()).isEqualTo(GtmSetup.WEST);
+        assertThat(report.at("/addressPools").findValuesAsText("name")).containsExactly("east", "west");
+        assertThat(report.at("/addressPools/1/peak/requests").asInt()).isEqualTo(70);
+        assertThat(report.at("/addressPools/1/predicted/requests").asInt()).isEqualTo(70);
+        assertThat(report.at("/addressPools/1/capacity/requests").asInt()).isEqualTo(900);
+
         Await.until("traffic has returned", () -> {
             whoServes(node);
             return !read(node, LATEST, "/returning").asBoolean();
@@ -132,18 +143,32 @@ class DrillReportIT {
     @Test
     @Tag("lab")
     void aLinkDrillIsTimedByTheRequestsOnEachLink() throws Exception {
-        String links = "links: [ { name: one, source: 127.0.1.1 }, { name: vpn, source: 127.0.3.1 } ]";
+        String links =
+                "links: [ { name: one, source: 127.0.1.1 }, { name: vpn, source: 127.0.3.1, bandwidth: 1Gbit } ]";
         AdminNode node = start("n0", text("n0", links) + "    via: { primary: one, backup: vpn }\n");
         run(node, "{ fail: [ { link: one } ], expect: { detected-within: 1m, traffic-moved-within: 1m } }");
+        awaitValue(node, "/drills/reports", "/reports/0/verdict", "running");
         Await.until("traffic has moved", () -> {
             send(node, 20, "primary");
-            return read(node, "/status", "/drill/progress/move90Millis").isNumber();
+            return read(node, "/status", "/drill/progress/move90Millis").isNumber()
+                    && read(node, LATEST, "/links/0/peak").asLong() > 0;
         });
         node.change("/drills/stop", "{}");
 
         JsonNode report = awaitVerdict(node);
         assertThat(report.at("/summary").asText()).isEqualTo("Every expectation held.");
         assertThat(report.at("/chart/links").findValuesAsText("name")).containsExactly("one", "vpn");
+        assertThat(report.at("/links/0/links")).hasToString("[\"vpn\"]");
+        assertThat(report.at("/links/0/bandwidth").asLong()).isEqualTo(1_000_000_000);
+    }
+
+    @Test
+    void aDrillOfAnUnusedLinkSaysSo() throws Exception {
+        AdminNode node = start("n0", text("n0", "links: [ { name: spare, source: 127.0.1.1 } ]"));
+        run(node, "{ fail: [ { link: spare } ] }");
+        node.change("/drills/stop", "{}");
+        assertThat(awaitVerdict(node).at("/summary").asText())
+                .isEqualTo("Too little traffic to judge: no pool uses the targets.");
     }
 
     @Test
@@ -176,7 +201,8 @@ class DrillReportIT {
             assertThat(report.at("/nodes/2/detail").asText()).startsWith("it was last heard");
         }
         AdminNode restarted = zones.start("n2", texts.get(2));
+        // It may hear of the stop before it gets the report of its peers.
         awaitValue(restarted, LATEST, "/end/reason", "stopped");
-        assertThat(read(restarted, LATEST, "/requests/total").asInt()).isEqualTo(60);
+        awaitValue(restarted, LATEST, "/requests/total", "60");
     }
 }

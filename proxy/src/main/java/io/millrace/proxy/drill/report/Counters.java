@@ -3,6 +3,7 @@ package io.millrace.proxy.drill.report;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.proxy.accesslog.Ending.Side;
 import io.millrace.proxy.egress.EndpointLinks;
+import io.millrace.proxy.egress.Link;
 import io.millrace.proxy.http.Failure;
 import io.millrace.proxy.l4.ConnectionFailure;
 import io.millrace.proxy.loop.NanoClock;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -45,6 +47,16 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
         }
         TrafficManager dns = source.dns();
         return new Counters(NanoClock.now(), pools, dns == null ? Map.of() : dns.answersByPool());
+    }
+
+    /** The links of these pools. */
+    Stream<Link> links() {
+        return pools.values().stream()
+                .flatMap(counted -> counted.pool.endpoints().stream())
+                .map(Endpoint::linksOrNull)
+                .filter(Objects::nonNull)
+                .flatMap(PoolTargets::all)
+                .distinct();
     }
 
     /** One link to one endpoint. */

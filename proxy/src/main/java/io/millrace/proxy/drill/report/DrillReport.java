@@ -51,6 +51,13 @@ public record DrillReport(
         RequestCounts requests,
         List<Expectation> expectations,
         List<ZoneLoad> zones,
+
+        @JsonPropertyDescription("Empty unless the drill fails an address pool")
+        List<AddressPoolLoad> addressPools,
+
+        @JsonPropertyDescription("Empty unless the drill fails a link")
+        List<LinkLoad> links,
+
         List<DnsChange> dns,
         List<NodeResult> nodes,
         Chart chart) {
@@ -126,6 +133,40 @@ public record DrillReport(
             @JsonPropertyDescription("Missing if none is declared") @Nullable
             Workload capacity) {}
 
+    /** The load of one address pool during the drill. */
+    public record AddressPoolLoad(
+            String name,
+            boolean failed,
+
+            @JsonPropertyDescription(
+                    "Its share of the DNS answers once they had changed, 0 to 1; missing without queries")
+            @Nullable
+            Double share,
+
+            @JsonPropertyDescription("It counts all policies equally") @Nullable
+            Double predictedShare,
+
+            @JsonPropertyDescription("The highest load that its balancers reported; missing without reports") @Nullable
+            Workload peak,
+
+            @JsonPropertyDescription("The predicted load at peak demand; missing without demand") @Nullable
+            Workload predicted,
+
+            @JsonPropertyDescription("Missing if none is declared") @Nullable
+            Workload capacity) {}
+
+    /** The load on the links of one node that took over from failed ones, in bits per second in the busier direction. */
+    public record LinkLoad(
+            List<String> links,
+            String node,
+            @JsonPropertyDescription("The busiest second") long peak,
+
+            @JsonPropertyDescription("At the peak of the last 24 hours")
+            long predicted,
+
+            @JsonPropertyDescription("0 unless each of the links declares one")
+            long bandwidth) {}
+
     /** What one node contributed. */
     public record NodeResult(
             String name,
@@ -188,6 +229,8 @@ public record DrillReport(
                 requests,
                 expectations,
                 zones,
+                addressPools,
+                links,
                 dns,
                 nodes,
                 chart);

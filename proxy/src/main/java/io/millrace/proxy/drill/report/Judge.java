@@ -81,6 +81,8 @@ final class Judge {
             summary = "Too little traffic to judge: " + trafficText() + ".";
         } else if (!incomplete.isEmpty()) {
             summary = "Measurements are missing from " + String.join(", ", incomplete) + ".";
+        } else if (plan.depth() == DrillPlan.Depth.PROBE && times.detectMillis() == null) {
+            summary = "The drill ended before health checks had taken all targets out of service.";
         } else if (!open.isEmpty()) {
             summary = "Too little traffic to judge " + open + ".";
         } else {
@@ -104,6 +106,9 @@ final class Judge {
     }
 
     private String trafficText() {
+        if (!evidence.hasEndpoints() && plan.addressPools().isEmpty()) {
+            return "no pool uses the targets";
+        }
         return evidence.hasEndpoints()
                 ? Units.count(evidence.counts().total(), "request") + " during the drill (expected: at least "
                         + MIN_REQUESTS + ")"

@@ -1,17 +1,23 @@
 package io.millrace.proxy.drill.report;
 
+import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.tally.Tally;
 import io.millrace.proxy.upstream.Endpoint;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** The highest connection count and bandwidth of each zone, read once a second. Not thread-safe. */
+/**
+ * The highest connection count and bandwidth of each zone, and the highest
+ * reported load of each address pool, read once a second. Not thread-safe.
+ */
 @NullMarked
 final class LoadPeaks {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_ADDRESS_POOLS = 100;
 
     /** The peaks of one zone. The bandwidth is in bits per second, in the busier direction. */
     record Peak(String pool, String zone, double connections, double bandwidth) {}
@@ -30,13 +36,21 @@ final class LoadPeaks {
     }
 
     private final Map<Zone, Peak> peaks = new LinkedHashMap<>();
+    private final Map<String, Workload> addressPools = new HashMap<>();
     private Map<Zone, Reading> last = Map.of();
     private long lastNanos;
+    private boolean started;
 
     void update(Counters counters, TrafficSource source) {
-        if (!last.isEmpty() && counters.nanos() - lastNanos < INTERVAL_NANOS) {
+        if (started && counters.nanos() - lastNanos < INTERVAL_NANOS) {
             return;
         }
+        started = true;
+        source.reportedLoads().forEach((pool, load) -> {
+            if (addressPools.containsKey(pool) || addressPools.size() < MAX_ADDRESS_POOLS) {
+                addressPools.merge(pool, load, Workload::max);
+            }
+        });
         source.flushTallies();
         Map<Zone, Reading> now = new LinkedHashMap<>();
         counters.pools()
@@ -69,7 +83,11 @@ final class LoadPeaks {
         }
     }
 
-    List<Peak> all() {
+    Map<String, Workload> addressPools() {
+        return Map.copyOf(addressPools);
+    }
+
+    List<Peak> zones() {
         return List.copyOf(peaks.values());
     }
 }

@@ -152,7 +152,7 @@ final class PoolTargets {
         return routedShare;
     }
 
-    private static Stream<Link> all(EndpointLinks own) {
+    static Stream<Link> all(EndpointLinks own) {
         return Stream.concat(own.primary().stream(), own.backup().stream());
     }
 }

@@ -5,12 +5,14 @@ import io.millrace.gtm.manager.TrafficStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.drill.Drill;
+import io.millrace.proxy.health.LinkLoss;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.loop.WallClock;
 import io.millrace.proxy.pool.Pool;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
@@ -44,12 +46,16 @@ final class Recorder {
     private final Map<String, Double> measuredShares = new HashMap<>();
     private final TimelineWriter writer = new TimelineWriter();
     private final LoadPeaks peaks = new LoadPeaks();
+    private final LinkPeaks linkPeaks;
     private final DnsWatch dns;
     private final @Nullable ErrorWindow errors;
     private final long startNanos;
     private final long startWallMillis;
 
     private Counters last;
+    /** It stays true if a reload removes the targets. */
+    private boolean hasEndpoints;
+
     private boolean routingChanged;
     private long healthReadMillis = -HEALTH_INTERVAL_MILLIS;
     private @Nullable Long detectedMillis;
@@ -72,7 +78,11 @@ final class Recorder {
         last = Counters.read(source, this::counts);
         findShares(baseline);
 
+        List<LinkLoss> linkPrediction = resumed || plan.links().isEmpty()
+                ? List.of()
+                : source.linkHeadroom().without(Set.copyOf(plan.links()));
         Counters start = Counters.read(source, this::counts);
+        linkPeaks = new LinkPeaks(linkPrediction, start);
         startNanos = start.nanos();
         startWallMillis = WallClock.source().millis();
         last = baseline.isEmpty() ? start : baseline.get(0);
@@ -107,6 +117,7 @@ final class Recorder {
             return null;
         }
         peaks.update(last, source);
+        linkPeaks.update(last.nanos());
         if (detectedMillis == null && dns.detected() && holdsInAllPools(millis, (pool, status) -> pool.out(status))) {
             detectedMillis = millis;
         }
@@ -128,7 +139,7 @@ final class Recorder {
             atTargetsWhenRestored = writer.count(Timeline.AT_TARGETS);
         }
         boolean confirming =
-                !hasEndpoints() || writer.count(Timeline.AT_TARGETS) - atTargetsWhenRestored >= CONFIRMING_REQUESTS;
+                !hasEndpoints || writer.count(Timeline.AT_TARGETS) - atTargetsWhenRestored >= CONFIRMING_REQUESTS;
         boolean confirmed = restoredMillis != null
                 && millis - restoredMillis >= (confirming ? MIN_CONFIRM_MILLIS : MAX_CONFIRM_MILLIS);
         finished = (confirmed && dns.returned()) || millis - rollbackMillis >= RETURN_LIMIT_MILLIS;
@@ -136,7 +147,7 @@ final class Recorder {
 
     /** Asks the health thread only after a change of the routing, and once in a while. Otherwise it returns false. */
     private boolean holdsInAllPools(long millis, BiPredicate<PoolTargets, PoolStatus> condition) {
-        if (!hasEndpoints()) {
+        if (!hasEndpoints) {
             return true;
         }
         // A change of links leaves the routing as it is.
@@ -182,7 +193,7 @@ final class Recorder {
                 node,
                 startWallMillis,
                 resumed,
-                hasEndpoints(),
+                hasEndpoints,
                 detectedMillis,
                 endMillis,
                 restoredMillis,
@@ -190,7 +201,9 @@ final class Recorder {
                 writer.series(),
                 writer.timeline(),
                 dns.changes(),
-                peaks.all());
+                peaks.zones(),
+                peaks.addressPools(),
+                linkPeaks.all(node));
     }
 
     private long record(Counters now) {
@@ -219,15 +232,12 @@ final class Recorder {
         return allPools || targets(pool).any();
     }
 
-    private boolean hasEndpoints() {
-        return targets.values().stream().anyMatch(PoolTargets::any);
-    }
-
     private PoolTargets targets(Pool pool) {
         PoolTargets known = targets.get(pool.name());
         if (known == null || !known.isOf(pool)) {
             known = new PoolTargets(pool, drill.plan());
             targets.put(pool.name(), known);
+            hasEndpoints |= known.any();
         }
         return known;
     }

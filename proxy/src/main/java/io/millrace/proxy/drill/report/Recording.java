@@ -1,6 +1,8 @@
 package io.millrace.proxy.drill.report;
 
+import io.millrace.proxy.config.Workload;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,9 @@ record Recording(
         List<Series> series,
         Timeline timeline,
         List<DnsChange> dns,
-        List<LoadPeaks.Peak> peaks) {
+        List<LoadPeaks.Peak> peaks,
+        Map<String, Workload> addressPoolPeaks,
+        List<DrillReport.LinkLoad> links) {
 
     /** How far a node has come. */
     enum Stage {
@@ -65,7 +69,9 @@ record Recording(
                 series,
                 other,
                 dns,
-                peaks);
+                peaks,
+                addressPoolPeaks,
+                links);
     }
 
     /** The index of a series in the timeline. One that the node lacks gets an index that always counts 0. */

@@ -60,6 +60,7 @@ final class ReportBuilder {
         Judge.Outcome outcome = complete && end != null ? judge.outcome(end, returning) : judge.pending(end);
         Instant startedAt = startedAt();
         long settledMillis = times.move90Millis() == null ? 0 : times.move90Millis();
+        long changedMillis = times.dnsChangeMillis() == null ? 0 : times.dnsChangeMillis();
         return new DrillReport(
                 drill.id(),
                 drill.plan().name(),
@@ -84,6 +85,11 @@ final class ReportBuilder {
                 counts,
                 outcome.expectations(),
                 new ZoneLoads(totals, settledMillis, endMillis, prediction).all(),
+                new AddressPoolLoads(totals, changedMillis, endMillis, prediction)
+                        .all(drill.plan().addressPools()),
+                totals.recordings()
+                        .flatMap(recording -> recording.links().stream())
+                        .toList(),
                 dns,
                 nodes,
                 ChartData.of(totals, returning || end == null ? totals.commonMillis() : totals.lastMillis()));

@@ -3,13 +3,13 @@ package io.millrace.proxy.drill.report;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.config.Workload.Measure;
+import io.millrace.proxy.drill.report.DrillReport.AddressPoolLoad;
 import io.millrace.proxy.drill.report.DrillReport.RequestCounts;
 import io.millrace.proxy.drill.report.DrillReport.ShiftTimes;
 import io.millrace.proxy.drill.report.DrillReport.ZoneLoad;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,7 @@ final class ReportSections {
     }
 
     List<Table> details() {
-        return List.of(load(), dns(), nodes());
+        return List.of(load(), addressPools(), links(), dns(), nodes());
     }
 
     private Table load() {
@@ -120,24 +120,70 @@ final class ReportSections {
                 8);
     }
 
-    /** One row for requests, and one for each other measure in which the zone has a capacity. */
     private static Stream<List<String>> loadRows(ZoneLoad zone) {
-        Workload capacity = Objects.requireNonNullElse(zone.capacity(), Workload.UNKNOWN);
-        Double predictedShare = zone.predictedShare();
+        return measures(zone.capacity()).map(measure -> {
+            boolean first = measure == Measure.REQUESTS;
+            return List.of(
+                    first ? zone.pool() : "",
+                    first ? zone.zone() + (zone.failed() ? " (failed)" : "") : "",
+                    first ? measure.format(zone.ratePerSecondBefore()) : "",
+                    amount(zone.peak(), measure),
+                    amount(zone.predicted(), measure),
+                    amount(zone.capacity(), measure),
+                    first ? Units.percent(zone.share()) : "",
+                    first ? percent(zone.predictedShare()) : "");
+        });
+    }
+
+    private Table addressPools() {
+        return new Table(
+                "Peak load of address pools against the prediction",
+                List.of("Address pool", "Reported peak", "Predicted", "Capacity", "Answers", "Predicted answers"),
+                report.addressPools().stream()
+                        .flatMap(ReportSections::addressPoolRows)
+                        .toList(),
+                1,
+                6);
+    }
+
+    private static Stream<List<String>> addressPoolRows(AddressPoolLoad pool) {
+        return measures(pool.capacity()).map(measure -> {
+            boolean first = measure == Measure.REQUESTS;
+            return List.of(
+                    first ? pool.name() + (pool.failed() ? " (failed)" : "") : "",
+                    amount(pool.peak(), measure),
+                    amount(pool.predicted(), measure),
+                    amount(pool.capacity(), measure),
+                    first ? percent(pool.share()) : "",
+                    first ? percent(pool.predictedShare()) : "");
+        });
+    }
+
+    private Table links() {
+        return new Table(
+                "Peak load of the remaining links against the prediction",
+                List.of("Links", "Node", "Peak", "Predicted", "Bandwidth"),
+                report.links().stream()
+                        .map(load -> List.of(
+                                String.join(" + ", load.links()),
+                                load.node(),
+                                Measure.BANDWIDTH.format((double) load.peak()),
+                                Measure.BANDWIDTH.format((double) load.predicted()),
+                                load.bandwidth() == 0 ? NONE : Measure.BANDWIDTH.format((double) load.bandwidth())))
+                        .toList(),
+                2,
+                5);
+    }
+
+    /** Requests, and each other measure in which there is a capacity. */
+    private static Stream<Measure> measures(@Nullable Workload capacity) {
         return Stream.of(Measure.values())
-                .filter(measure -> measure == Measure.REQUESTS || capacity.amount(measure) != null)
-                .map(measure -> {
-                    boolean first = measure == Measure.REQUESTS;
-                    return List.of(
-                            first ? zone.pool() : "",
-                            first ? zone.zone() + (zone.failed() ? " (failed)" : "") : "",
-                            first ? measure.format(zone.ratePerSecondBefore()) : "",
-                            amount(zone.peak(), measure),
-                            amount(zone.predicted(), measure),
-                            amount(capacity, measure),
-                            first ? Units.percent(zone.share()) : "",
-                            first && predictedShare != null ? Units.percent(predictedShare) : "");
-                });
+                .filter(measure ->
+                        measure == Measure.REQUESTS || (capacity != null && capacity.amount(measure) != null));
+    }
+
+    private static String percent(@Nullable Double share) {
+        return share == null ? NONE : Units.percent(share);
     }
 
     private static String amount(@Nullable Workload load, Measure measure) {

@@ -4,8 +4,11 @@ import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.capacity.Prediction;
 import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.health.LinkHeadroom;
 import io.millrace.proxy.pool.Pool;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,12 @@ public interface TrafficSource {
 
     /** What the capacity check expects of a plan. It may wait for a reload. */
     Prediction predict(DrillPlan plan);
+
+    /** The recent traffic of the links. It waits for the health thread. */
+    LinkHeadroom linkHeadroom();
+
+    /** The load that the balancers of each address pool report now. */
+    Map<String, Workload> reportedLoads();
 
     /** Null without a traffic manager. It does not block. */
     @Nullable

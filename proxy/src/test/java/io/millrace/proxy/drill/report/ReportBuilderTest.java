@@ -113,6 +113,15 @@ class ReportBuilderTest {
     }
 
     @Test
+    void aProbeDrillThatEndsBeforeTheDetectionHasRehearsedNothing() {
+        node.leaveMillis = 11_000;
+        Drill drill = SimulatedNode.drill("short", new DrillPlan.Expect(null, null, null, 0));
+        DrillReport report = SimulatedNode.report(drill, EXPIRED, Map.of(), node);
+        assertThat(report.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
+        assertThat(report.summary()).startsWith("The drill ended before health checks");
+    }
+
+    @Test
     void aDrillThatEndsRightAfterTheDetectionIsInconclusive() {
         node.ratePerSecond = 10;
         node.leaveMillis = 9_800;

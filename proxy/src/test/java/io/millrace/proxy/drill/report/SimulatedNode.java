@@ -95,6 +95,8 @@ final class SimulatedNode {
                 List.of(ZONE_A, ZONE_B, WEB_A, WEB_B),
                 new Timeline(samples),
                 dns,
+                List.of(),
+                Map.of(),
                 List.of());
     }
 }
