@@ -144,7 +144,9 @@ public final class LinkAwareChecker {
         if (overLinks == null) {
             return checker.statusOrNull(check);
         }
+        // What the target answers says more about it than the timeout of a dead link.
         return overLinks.results().stream()
+                .sorted(Comparator.comparing((LinkResults results) -> !results.answers()))
                 .map(results -> checker.statusOrNull(results.check()))
                 .filter(Objects::nonNull)
                 .min(Comparator.comparing((CheckStatus status) -> status.health() != overLinks.health())

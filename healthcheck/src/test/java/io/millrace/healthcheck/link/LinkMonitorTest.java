@@ -6,6 +6,7 @@ import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.link.LinkMonitor.Overrides;
+import io.millrace.healthcheck.verdict.ProbeResult;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -124,6 +125,15 @@ class LinkMonitorTest {
         assertThat(rig.state("one", "b")).isEqualTo(LinkState.UP);
         assertThat(rig.active(3)).containsOnly("two");
         assertThat(rig.active(4)).containsOnly("one", "two");
+    }
+
+    @Test
+    void aDownEndpointShowsItsOwnFailureRatherThanThatOfADeadLink() {
+        rig.apply(100, 100).deadLinks.add("one");
+        rig.refusingEndpoints.add(1);
+        rig.run(2000);
+        assertThat(rig.health(1)).isEqualTo(Health.DOWN);
+        assertThat(rig.lastResult(1).reason()).isEqualTo(ProbeResult.Reason.REFUSED);
     }
 
     @Test

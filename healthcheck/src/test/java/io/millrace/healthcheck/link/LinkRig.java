@@ -182,6 +182,10 @@ final class LinkRig {
         return monitor.status().get(0).members().get(endpoint - 1).health();
     }
 
+    ProbeResult lastResult(int endpoint) {
+        return monitor.status().get(0).members().get(endpoint - 1).check().lastResult();
+    }
+
     List<Transition> events(Kind kind) {
         return monitor.journal().latest().stream()
                 .filter(event -> event.kind() == kind)
