@@ -136,12 +136,9 @@ public final class LinkHeadroom {
             (group.contains(via) || !Collections.disjoint(next, remaining) ? here : elsewhere).add(via.all());
         }
         elsewhere.removeAll(here);
-        List<String> movingElsewhere = vacated.stream()
-                .flatMap(link -> elsewhere.stream().map(via -> LinkRates.partKey(link, via)))
-                .toList();
         Traffic peak =
-                peakOf(Stream.concat(remaining.stream(), vacated.stream()).toList(), movingElsewhere);
-        Traffic former = peakOf(remaining, List.of());
+                peakOf(Stream.concat(remaining.stream(), vacated.stream()).toList(), elsewhere);
+        Traffic former = peakOf(remaining, elsewhere);
         boolean sent = peak.sent() > peak.received();
         return new LinkLoss(
                 group.stream()
@@ -154,7 +151,11 @@ public final class LinkHeadroom {
                 bandwidthOf(remaining));
     }
 
-    private Traffic peakOf(List<String> links, List<String> excludedParts) {
+    /** Leaves out the traffic of the zones whose links are one of {@code excludedVias}. */
+    private Traffic peakOf(List<String> links, Set<List<String>> excludedVias) {
+        List<String> excludedParts = links.stream()
+                .flatMap(link -> excludedVias.stream().map(via -> LinkRates.partKey(link, via)))
+                .toList();
         return samples.stream()
                 .map(sample -> sum(sample, links).minus(sum(sample, excludedParts)))
                 .reduce(Traffic.NONE, Traffic::max);

@@ -22,7 +22,6 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +48,10 @@ public final class LinkHealth {
     private final Monitor monitor;
     private final EventLoop loop;
     private final Set<Suspicion> suspicions = ConcurrentHashMap.newKeySet();
+
+    /** The links with an open LINK_CAPACITY_LOW. */
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable Links registry;
     private volatile List<Link> links = List.of();
     private volatile Map<EndpointLinks, Endpoint.Identity> endpoints = Map.of();
@@ -57,7 +60,6 @@ public final class LinkHealth {
     // Owned by the health thread.
     private final LinkRates rates = new LinkRates();
     private final PortAlarm portAlarm = new PortAlarm();
-    private final Set<String> warned = new HashSet<>();
     private LinkMonitor.Overrides overrides = LinkMonitor.Overrides.NONE;
     private @Nullable ScheduledFuture<?> sampling;
 
@@ -241,10 +243,15 @@ public final class LinkHealth {
                 Cause cause =
                         overrides.drill().isEmpty() ? Cause.seen(warning) : Cause.ofDrill(overrides.drill(), warning);
                 record(Kind.LINK_CAPACITY_LOW, name, "redundant", "not redundant", List.of(cause), nowNanos);
-            } else if (warning == null && warned.remove(name)) {
+            } else if (warning == null && !isOut(status) && warned.remove(name)) {
                 record(Kind.LINK_CAPACITY_OK, name, "not redundant", "redundant", List.of(), nowNanos);
             }
         }
+    }
+
+    /** A link that is out has no load to lose, which must not be reported as regained redundancy. */
+    private static boolean isOut(LinkStatus status) {
+        return status.zones().stream().noneMatch(ZoneLinkStatus::usable);
     }
 
     private void record(Kind kind, String link, String before, String after, List<Cause> causes, long nowNanos) {
@@ -263,11 +270,7 @@ public final class LinkHealth {
             case LINK_FAILOVER ->
                 zonesOf(event.pool()).stream()
                         .anyMatch(zone -> zone.onBackup() && event.subject().equals("zone " + zone.zone()));
-            case LINK_CAPACITY_LOW ->
-                status().stream()
-                        .anyMatch(link -> link.warning() != null
-                                && event.pool()
-                                        .equals(LinkMonitor.poolOf(link.link().name())));
+            case LINK_CAPACITY_LOW -> warned.stream().map(LinkMonitor::poolOf).anyMatch(event.pool()::equals);
             case PORTS_LOW -> portAlarm.isOpen(event);
             default -> false;
         };

@@ -133,21 +133,43 @@ class LinksCtlIT {
         start("");
         String address = node.json("/status").at("/listeners/0/addresses/0").asText();
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
-            Await.until("the alarm", () -> {
-                try {
-                    client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                return run(0, "ctl events").contains("link line-1");
-            });
-        }
+        Await.until("the alarm", () -> {
+            fetch(port);
+            return run(0, "ctl events").contains("link line-1");
+        });
         assertThat(run(0, "ctl status")).containsPattern("if link line-1 fails, line-2 would carry .* received");
         assertThat(node.json("/capacity").toString()).contains("link line-2 would be overloaded");
         Path plan = Files.writeString(directory.resolve("plan.yaml"), plan());
         assertThat(run(1, "drill run " + plan)).contains("link line-2 would be overloaded");
         assertThat(run(0, "ctl drain line-1")).contains("warning: without line-1, line-2 would carry");
+
+        // Traffic on the backup shows that the links have been measured since the drain.
+        run(0, "ctl drain line-2");
+        Await.until("traffic on the backup", () -> {
+            fetch(port);
+            return json("/links").at("/links/2/received").asLong() > 0;
+        });
+        assertThat(json("/events").findParents("subject"))
+                .filteredOn(event -> event.path("subject").asText().equals("link line-1"))
+                .extracting(event -> event.path("after").asText())
+                .contains("not redundant")
+                .doesNotContain("redundant");
+    }
+
+    private static void fetch(int port) {
+        try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
+            client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private JsonNode json(String path) {
+        try {
+            return node.json(path);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String plan() {
@@ -156,14 +178,10 @@ class LinksCtlIT {
 
     private List<String> activeLinks() {
         List<String> active = new ArrayList<>();
-        try {
-            for (JsonNode link : node.json("/links").path("links")) {
-                if (link.at("/zones/0/active").asBoolean()) {
-                    active.add(link.path("name").asText());
-                }
+        for (JsonNode link : json("/links").path("links")) {
+            if (link.at("/zones/0/active").asBoolean()) {
+                active.add(link.path("name").asText());
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return active;
     }

@@ -3,6 +3,8 @@ package io.millrace.proxy.egress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.healthcheck.event.Transition;
+import io.millrace.proxy.health.LinkStatus;
 import io.millrace.proxy.node.NodeReloadException;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -27,7 +29,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -214,6 +218,38 @@ class LinkDataPathIT {
             assertThat(endpoint(node).connectFailures().sum()).isZero();
         } finally {
             release.countDown();
+        }
+    }
+
+    @Test
+    void aGrpcCheckWithTlsRunsOverEachLink(@TempDir Path directory) throws Exception {
+        byte[] serving = {0, 0, 0, 0, 2, 8, 1};
+        String pool =
+                "health-check: { type: grpc, timeout: 30s, interval: 1m }, upstream-protocol: h2, tls: { server-name: a.example, ca: %s }, %s"
+                        .formatted(
+                                Certificates.writeAuthority(directory, "ca", Certificates.authority()),
+                                PRIMARY_AND_BACKUP);
+        Set<String> sources = ConcurrentHashMap.newKeySet();
+        Http2Backend.Script noting = call -> {
+            sources.add(((InetSocketAddress) call.channel().remoteAddress())
+                    .getAddress()
+                    .getHostAddress());
+            call.head(false, ":status", "200", "content-type", "application/grpc")
+                    .data(serving, false)
+                    .head(true, "grpc-status", "0");
+        };
+        try (Http2Backend backend = Http2Backend.startTls(Certificates.ecdsa("a.example"), noting);
+                TestNode node = TestNode.start(1, config("http", pool, backend.address()))) {
+            Await.until(
+                    "a pass over both links",
+                    () -> node.node().health().links().status().stream()
+                                    .filter(status -> status.state() == LinkStatus.State.UP)
+                                    .count()
+                            == 2);
+            assertThat(sources).containsOnly(ONE, VPN);
+            assertThat(node.node().health().transitions())
+                    .extracting(Transition::kind)
+                    .doesNotContain(Transition.Kind.ENDPOINT_DOWN);
         }
     }
 

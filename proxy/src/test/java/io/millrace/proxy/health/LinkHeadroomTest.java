@@ -73,6 +73,18 @@ class LinkHeadroomTest {
     }
 
     @Test
+    void anIdleZoneIsNotChargedWithTrafficThatHasLeftItsBackup() {
+        Traffic busy = new Traffic(400, 0);
+        LinkHeadroom headroom = new LinkHeadroom(
+                Stream.concat(zone("idle", "one", "vpn"), zone("busy", "two", "vpn"))
+                        .toList(),
+                BANDWIDTHS,
+                List.of(Map.of("vpn", busy, LinkRates.partKey("vpn", List.of("two", "vpn")), busy)));
+        assertThat(headroom.ofRedundantZones("one").get(0).overloads()).isFalse();
+        assertThat(headroom.ofRedundantZones("two").get(0).overloads()).isTrue();
+    }
+
+    @Test
     void zonesThatAreLeftWithTheSameLinksGiveOneResult() {
         Traffic each = new Traffic(150, 0);
         LinkHeadroom headroom = new LinkHeadroom(
