@@ -1,5 +1,6 @@
 package io.millrace.proxy.demo;
 
+import io.millrace.proxy.loop.NanoClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,6 +28,8 @@ public final class DemoTraffic implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Loopback.daemon("client"));
 
+    private long lastSentNanos = NanoClock.now() - INTERVAL_NANOS;
+
     /** Starts sending to the HTTP listener on this loopback port. */
     public void start(int port) {
         URI target = URI.create("http://127.0.0.1:" + port + "/sample-traffic");
@@ -34,6 +37,12 @@ public final class DemoTraffic implements AutoCloseable {
     }
 
     private void sendOrStop(URI target) {
+        // After a pause, the executor runs all missed turns at once. That burst would be the peak demand for a day.
+        long nowNanos = NanoClock.now();
+        if (nowNanos - lastSentNanos < INTERVAL_NANOS / 2) {
+            return;
+        }
+        lastSentNanos = nowNanos;
         if (!send(target)) {
             close();
         }
