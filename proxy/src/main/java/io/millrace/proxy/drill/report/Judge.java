@@ -210,9 +210,11 @@ final class Judge {
     }
 
     private Verdict heldIfSure() {
-        return enoughTraffic() && evidence.nodes().stream().noneMatch(NodeResult::incomplete)
-                ? Verdict.PASSED
-                : Verdict.INCONCLUSIVE;
+        return enoughTraffic() && allNodesMeasured() ? Verdict.PASSED : Verdict.INCONCLUSIVE;
+    }
+
+    private boolean allNodesMeasured() {
+        return evidence.nodes().stream().noneMatch(NodeResult::incomplete);
     }
 
     private List<String> notes(boolean returning) {
@@ -221,7 +223,7 @@ final class Judge {
         if (evidence.hasEndpoints() && enoughTraffic() && evidence.diverted() < MIN_DIVERTED) {
             notes.add("There was too little traffic for the targets to time its move.");
         }
-        if (!plan.addressPools().isEmpty() && evidence.dns().isEmpty()) {
+        if (!plan.addressPools().isEmpty() && evidence.dns().isEmpty() && allNodesMeasured()) {
             notes.add("No DNS policy answered with the failed address pools, so no answer had to change.");
         }
         evidence.nodes().stream()

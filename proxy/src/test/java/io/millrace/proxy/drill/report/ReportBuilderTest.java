@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.drill.Drill;
 import io.millrace.proxy.drill.DrillEnd;
 import io.millrace.proxy.drill.report.DrillReport.Expectation;
@@ -184,6 +185,19 @@ class ReportBuilderTest {
         assertThat(report.times().dnsReturnMillis()).isEqualTo(1_000);
         assertThat(report.expectations().get(0).measured()).endsWith("DNS answers 6 s (TTL 30 s)");
         assertThat(report.verdict()).isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
+    void aRestartedNodeDoesNotClaimThatNoAnswerHadToChange() {
+        Drill drill = SimulatedNode.drill("lose-east", new DrillTarget.AddressPool("east"), DrillPlan.Expect.NONE);
+        String claim = "no answer had to change";
+        assertThat(ReportText.of(SimulatedNode.report(drill, EXPIRED, Map.of(), node)))
+                .contains(claim);
+
+        node.resumed = true;
+        node.startWallMillis += 6_000;
+        assertThat(ReportText.of(SimulatedNode.report(drill, EXPIRED, Map.of(), node)))
+                .doesNotContain(claim);
     }
 
     @Test

@@ -38,13 +38,12 @@ final class SimulatedNode {
     List<DnsChange> dns = List.of();
 
     static Drill drill(String planName, DrillPlan.Expect expect) {
-        DrillPlan plan = new DrillPlan(
-                planName,
-                List.of(new DrillTarget.Zone(null, "a")),
-                DrillPlan.Depth.PROBE,
-                Duration.ofSeconds(10),
-                null,
-                expect);
+        return drill(planName, new DrillTarget.Zone(null, "a"), expect);
+    }
+
+    static Drill drill(String planName, DrillTarget target, DrillPlan.Expect expect) {
+        DrillPlan plan =
+                new DrillPlan(planName, List.of(target), DrillPlan.Depth.PROBE, Duration.ofSeconds(10), null, expect);
         return new Drill("20300102-030405-abcdef", plan, false, false, "n1", new Origin("ann", "::1", planName, START));
     }
 
