@@ -12,6 +12,7 @@ import io.millrace.proxy.socket.MemoryUdpPort;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.OpenDescriptors;
 import io.millrace.proxy.testing.TestTransport;
 import io.millrace.proxy.testing.UdpBackend;
 import io.netty.buffer.ByteBuf;
@@ -19,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -42,17 +44,32 @@ class UdpRelayIT {
     private final MemoryUdpPort port = new MemoryUdpPort();
     private final UdpCounters counters = new UdpCounters();
     private final Seats seats = new Seats();
+    private final List<UdpRelay> relays = new ArrayList<>();
     private UdpBackend backend;
+    private long socketsBefore;
 
     @BeforeEach
     void startBackend() throws IOException {
         backend = UdpBackend.start("one");
+        socketsBefore = sockets();
     }
 
+    /** Ends the flows first, as a listener does. On io_uring a close takes several turns, which a stopping loop may not give it. */
     @AfterEach
     void close() {
-        workers.close();
-        backend.close();
+        try {
+            worker.submit(() -> relays.forEach(relay -> relay.end(port))).syncUninterruptibly();
+            Await.until("the flows' sockets are closed", () -> sockets() <= socketsBefore);
+        } finally {
+            workers.close();
+            backend.close();
+        }
+    }
+
+    private static long sockets() {
+        return OpenDescriptors.described().stream()
+                .filter(descriptor -> descriptor.contains("socket:"))
+                .count();
     }
 
     /** Counts who is seated, and how many have left within a while of the loop's own time after the first one. */
@@ -95,11 +112,13 @@ class UdpRelayIT {
         Pool pool =
                 Pools.none(1, 3).next(valid.config().pools(), null, Map.of()).named("app");
         UdpSettings settings = new UdpSettings(pool, null, idleNanos, 0, 0, new FlowLimits(10_000, 10_000), null);
-        return worker.loop()
+        UdpRelay relay = worker.loop()
                 .submit(() ->
                         new UdpRelay("dns", worker, () -> settings, () -> null, new FlowCounts(), seats, counters))
                 .syncUninterruptibly()
                 .getNow();
+        relays.add(relay);
+        return relay;
     }
 
     /** Datagrams of as many clients, in one turn of the loop. */
