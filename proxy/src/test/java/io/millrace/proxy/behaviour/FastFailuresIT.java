@@ -98,7 +98,7 @@ class FastFailuresIT {
                 while (held.getAsInt() < waiting.size()) {
                     if (!client.silentFor(2)) {
                         waiting.remove(client);
-                        closeAfterFailure(watched, client);
+                        closeAfterFailure(watched, client, !request.isEmpty());
                     }
                 }
             }
@@ -110,8 +110,12 @@ class FastFailuresIT {
         }
     }
 
-    private static void closeAfterFailure(Watched watched, RawClient client) throws IOException {
-        client.halfClose().drainTo(OutputStream.nullOutputStream());
+    /** A TCP client waits for the backend to close: a connection that the client ends first is no error of the endpoint. */
+    private static void closeAfterFailure(Watched watched, RawClient client, boolean http) throws IOException {
+        if (http) {
+            client.halfClose();
+        }
+        client.drainTo(OutputStream.nullOutputStream());
         client.close();
         Await.until(
                 "nothing in flight at the failing endpoint",
