@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param memoryBudgetBytes what clients and backends can make it hold, 0 = derived from the limits of the process
  * @param prioritizeTraffic whether the admin API and JIT compiler threads get a lower CPU priority
  * @param stateDir where overrides and failback holds are stored, null for nowhere
+ * @param batchEvents whether a busy worker pauses briefly to handle more events for each wake-up
  */
 public record NodeConfig(
         String name,
@@ -23,7 +24,8 @@ public record NodeConfig(
         Duration shutdownGrace,
         long memoryBudgetBytes,
         boolean prioritizeTraffic,
-        Path stateDir) {
+        Path stateDir,
+        boolean batchEvents) {
     /** With the default memory budget and thread priorities. */
     public NodeConfig(
             String name,
@@ -32,6 +34,6 @@ public record NodeConfig(
             Transport transport,
             Duration shutdownDelay,
             Duration shutdownGrace) {
-        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null);
+        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null, true);
     }
 }

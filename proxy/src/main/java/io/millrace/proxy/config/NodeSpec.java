@@ -41,6 +41,12 @@ final class NodeSpec {
             "false",
             "Lower the CPU priority of the admin API and JIT compiler threads on Linux, if admin or cluster is set."
                     + " Needs a restart");
+    private static final Key<Boolean> BATCH_EVENTS = Key.withDefault(
+            "batch-events",
+            Scalars.bool(),
+            "true",
+            "Let a worker with over 20,000 socket events a second delay them by up to 0.15 ms, to save CPU time."
+                    + " Only with epoll");
     private static final String STATE_DIR_VARIABLE = "MILLRACE_STATE_DIR";
     private static final Key<FileRef> STATE_DIR = Key.optional(
             "state-dir",
@@ -62,6 +68,7 @@ final class NodeSpec {
             SHUTDOWN_GRACE,
             MEMORY_BUDGET,
             PRIORITIZE_TRAFFIC,
+            BATCH_EVENTS,
             STATE_DIR));
     static final Section LIMITS = new Section(List.of(CONNECTIONS));
 
@@ -78,7 +85,8 @@ final class NodeSpec {
                 node.of(SHUTDOWN_GRACE),
                 node.of(MEMORY_BUDGET),
                 node.of(PRIORITIZE_TRAFFIC),
-                stateDirOrNull(node));
+                stateDirOrNull(node),
+                node.of(BATCH_EVENTS));
     }
 
     /* Packages set the variable, so that an upgrade needs no change of the file. */

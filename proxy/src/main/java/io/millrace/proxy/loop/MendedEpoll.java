@@ -13,6 +13,7 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.ArrayDeque;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Netty's epoll handler with rounds that one can ask for, and without two faults that it has in 4.2.18, each of which loses
@@ -42,6 +43,7 @@ final class MendedEpoll implements IoHandler, PollRounds {
     private final ArrayDeque<RawHandle> waitingForRound = new ArrayDeque<>();
     private final ArrayDeque<Runnable> afterEvents = new ArrayDeque<>();
     private final LeaveToSleep leave = new LeaveToSleep();
+    private final EventBatching batching = new EventBatching(NanoClock.now());
     private long round;
     private boolean handlesEvents;
 
@@ -71,6 +73,7 @@ final class MendedEpoll implements IoHandler, PollRounds {
 
     @Override
     public int run(IoHandlerContext context) {
+        pauseToBatch();
         round++;
         handlesEvents = true;
         try {
@@ -80,6 +83,16 @@ final class MendedEpoll implements IoHandler, PollRounds {
         } finally {
             handlesEvents = false;
         }
+    }
+
+    private void pauseToBatch() {
+        long nowNanos = NanoClock.now();
+        long pauseNanos = batching.pauseNanos(nowNanos);
+        if (pauseNanos > 0 && leave.canBlock()) {
+            LockSupport.parkNanos(pauseNanos);
+            nowNanos = NanoClock.now();
+        }
+        batching.beginPoll(nowNanos);
     }
 
     private int handleEvents(IoHandlerContext context) {
@@ -115,6 +128,11 @@ final class MendedEpoll implements IoHandler, PollRounds {
     @Override
     public long current() {
         return round;
+    }
+
+    @Override
+    public long countEvent(long previousNanos) {
+        return batching.countEvent(previousNanos);
     }
 
     @Override

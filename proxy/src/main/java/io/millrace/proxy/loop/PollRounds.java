@@ -7,6 +7,13 @@ public interface PollRounds {
     long current();
 
     /**
+     * Counts a socket's event for {@link EventBatching}. A loop on which no events are counted never pauses.
+     *
+     * @param previousNanos what this returned for the socket's previous event; 0 for its first
+     */
+    long countEvent(long previousNanos);
+
+    /**
      * Has {@link RawHandle#onRound} called once in the next round, after its events, and keeps the loop from sleeping until then.
      *
      * <p>Limits: a handle asks once for each call. Why: a task of the loop would run before the others' events, over and over for as

@@ -44,6 +44,7 @@ public final class Worker {
     private boolean endsKeepAlive;
     private long ranNanos;
     private volatile long ticks;
+    private volatile boolean batchesEvents;
 
     Worker(
             int index,
@@ -141,6 +142,15 @@ public final class Worker {
     /** Whether {@link #endKeepAlive} was called. Threading: the worker. */
     public boolean endsKeepAlive() {
         return endsKeepAlive;
+    }
+
+    /** Turns {@link EventBatching} on or off. Threading: any. */
+    public void batchEvents(boolean enabled) {
+        batchesEvents = enabled;
+    }
+
+    public boolean batchesEvents() {
+        return batchesEvents;
     }
 
     /** This worker's part in the node's memory budget. */

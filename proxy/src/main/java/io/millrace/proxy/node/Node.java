@@ -230,6 +230,7 @@ public final class Node {
         health.apply(nextPools.all(), next.alarms());
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
+        workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
         collectors.apply(
                 next.metersTo(), next.tracing() == null ? null : next.tracing().spans());
         Told told = new Told(accessLogs, before.told().tallies().next(next), collectors.spans());

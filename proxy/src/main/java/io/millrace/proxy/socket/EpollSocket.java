@@ -63,6 +63,7 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     private byte[] acceptedFrom;
     private ConnectListener connecting;
     private long firstRound;
+    private long lastEventNanos;
 
     private byte news;
     private boolean open = true;
@@ -209,6 +210,9 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     @Override
     public void handle(IoRegistration ignored, IoEvent event) {
         int ready = ((EpollIoEvent) event).ops().value();
+        if (share.worker.batchesEvents()) {
+            lastEventNanos = share.rounds.countEvent(lastEventNanos);
+        }
         try {
             if ((ready & ~Native.EPOLLOUT) != 0) {
                 input.announced(ready, inFirstRound());
