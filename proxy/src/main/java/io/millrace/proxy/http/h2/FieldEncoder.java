@@ -106,7 +106,9 @@ public final class FieldEncoder {
         if (index == 0) {
             out.writeByte(0);
             integer(out, 0, 7, nameTo - nameFrom);
-            lowerCase(out, name, nameFrom, nameTo);
+            for (int p = nameFrom; p < nameTo; p++) {
+                out.writeByte(FieldOctets.lower(name[p]));
+            }
         } else {
             boolean secret = index == AUTHORIZATION || index == COOKIE && valueTo - valueFrom < 20;
             integer(out, secret ? NEVER_INDEXED : 0, 4, index);
@@ -125,22 +127,6 @@ public final class FieldEncoder {
             valueTo--;
         }
         field(out, b, from, colon, b, valueFrom, valueTo);
-    }
-
-    private static void lowerCase(ByteBuf out, byte[] name, int from, int to) {
-        if (to - from < Long.BYTES) {
-            for (int p = from; p < to; p++) {
-                out.writeByte(FieldOctets.lower(name[p]));
-            }
-            return;
-        }
-        int start = out.ensureWritable(to - from).writerIndex();
-        for (int p = from; p < to; p += Long.BYTES) {
-            // The last word overlaps the one before it.
-            int at = Math.min(p, to - Long.BYTES);
-            out.setLongLE(start + at - from, FieldOctets.lowerWord(name, at, to));
-        }
-        out.writerIndex(start + to - from);
     }
 
     private static void string(ByteBuf out, byte[] b, int from, int to) {

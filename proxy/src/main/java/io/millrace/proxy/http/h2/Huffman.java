@@ -3,7 +3,6 @@ package io.millrace.proxy.http.h2;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,14 +40,12 @@ final class Huffman {
     private static final int LONGEST = 30;
     private static final int LONGEST_IN_PAIR = 7;
     private static final int STEP_INDEX_BITS = LONGEST_IN_PAIR + SHORTEST;
-    private static final int PAIR_BITS = 2 * LONGEST_IN_PAIR;
     private static final int STEPS_PER_WORD = 4;
-    private static final int MOST_BITS_PER_WORD = STEPS_PER_WORD * PAIR_BITS;
-    private static final int COUNT_SHIFT = 6;
-    private static final int STEP_BITS_MASK = (1 << COUNT_SHIFT) - 1;
+    private static final int MOST_BITS_PER_WORD = STEPS_PER_WORD * 2 * LONGEST_IN_PAIR;
+    private static final int FIRST_LENGTH_SHIFT = 6;
+    private static final int STEP_BITS_MASK = (1 << FIRST_LENGTH_SHIFT) - 1;
 
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle PAIRS = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** The symbols in the order of their codes. */
     private static final char[] SORTED = new char[LENGTHS.length];
@@ -59,10 +56,13 @@ final class Huffman {
     /** By length: what to add to a code to get its index in {@link #SORTED}. */
     private static final int[] CODE_OFFSET = new int[LONGEST + 1];
 
-    /** By the next fourteen bits: the symbols of a step, the first one lowest. */
-    private static final short[] SYMBOLS = new short[1 << PAIR_BITS];
+    /** By the next eight bits: the symbol, if its code is no longer. */
+    private static final byte[] SHORT_SYMBOLS = new byte[1 << Byte.SIZE];
 
-    /** By the next twelve bits: the length of one or two codes, and above it their number. 0 for a code of over eight bits. */
+    /**
+     * By the next twelve bits: the length of one or two codes, and above it the first one's length less five. 0 if the
+     * first code is longer than eight bits.
+     */
     private static final byte[] STEPS = new byte[1 << STEP_INDEX_BITS];
 
     static {
@@ -79,27 +79,16 @@ final class Huffman {
             }
             CODE_LIMIT[length] = code;
         }
-        for (int first = 0; first < CODE_LIMIT[Byte.SIZE] + CODE_OFFSET[Byte.SIZE]; first++) {
-            int firstLength = LENGTHS[SORTED[first]];
-            int firstCode = first - CODE_OFFSET[firstLength];
-            addStep(firstCode, firstLength, 1, SORTED[first]);
-            for (int second = 0;
-                    firstLength <= LONGEST_IN_PAIR && LENGTHS[SORTED[second]] <= LONGEST_IN_PAIR;
-                    second++) {
-                int length = LENGTHS[SORTED[second]];
-                int codes = (firstCode << length) | (second - CODE_OFFSET[length]);
-                addStep(codes, firstLength + length, 2, (SORTED[second] << Byte.SIZE) | SORTED[first]);
+        for (int prefix = 0; prefix < STEPS.length; prefix++) {
+            long bits = (long) prefix << (Long.SIZE - STEP_INDEX_BITS);
+            int first = codeLength(bits);
+            if (first <= Byte.SIZE) {
+                int second = codeLength(bits << first);
+                int total = first <= LONGEST_IN_PAIR && second <= LONGEST_IN_PAIR ? first + second : first;
+                STEPS[prefix] = (byte) (((first - SHORTEST) << FIRST_LENGTH_SHIFT) | total);
+                SHORT_SYMBOLS[top(bits, Byte.SIZE)] = (byte) symbol(bits, first);
             }
         }
-    }
-
-    /** Fills the entries of all bit strings that start with {@code codes}. */
-    private static void addStep(int codes, int length, int count, int symbols) {
-        int from = codes << (PAIR_BITS - length);
-        int to = (codes + 1) << (PAIR_BITS - length);
-        Arrays.fill(SYMBOLS, from, to, (short) symbols);
-        int shorter = PAIR_BITS - STEP_INDEX_BITS;
-        Arrays.fill(STEPS, from >> shorter, ((to - 1) >> shorter) + 1, (byte) ((count << COUNT_SHIFT) | length));
     }
 
     private Huffman() {}
@@ -118,16 +107,17 @@ final class Huffman {
             long bits = peek(in, position);
             if (end - position >= MOST_BITS_PER_WORD && STEPS[top(bits, STEP_INDEX_BITS)] != 0) {
                 // At a long code the step is 0, so the remaining steps stand still.
-                int steps = 0;
                 for (int i = 0; i < STEPS_PER_WORD; i++) {
                     int step = STEPS[top(bits, STEP_INDEX_BITS)] & 0xff;
-                    PAIRS.set(out, written + (steps >>> COUNT_SHIFT), SYMBOLS[top(bits, PAIR_BITS)]);
-                    steps += step;
-                    // A shift takes only the low six bits of its distance.
-                    bits <<= step;
+                    int stepBits = step & STEP_BITS_MASK;
+                    out[written] = SHORT_SYMBOLS[top(bits, Byte.SIZE)];
+                    out[written + 1] =
+                            SHORT_SYMBOLS[top(bits << (SHORTEST + (step >>> FIRST_LENGTH_SHIFT)), Byte.SIZE)];
+                    // One code has 5 to 8 bits, and two have 10 to 14.
+                    written += (stepBits + 7) >>> 3;
+                    position += stepBits;
+                    bits <<= stepBits;
                 }
-                written += steps >>> COUNT_SHIFT;
-                position += steps & STEP_BITS_MASK;
                 continue;
             }
             int length = codeLength(bits);
@@ -154,10 +144,11 @@ final class Huffman {
     }
 
     private static int codeLength(long bits) {
-        if (STEPS[top(bits, STEP_INDEX_BITS)] != 0) {
-            return LENGTHS[SYMBOLS[top(bits, PAIR_BITS)] & 0xff];
+        int step = STEPS[top(bits, STEP_INDEX_BITS)] & 0xff;
+        if (step != 0) {
+            return SHORTEST + (step >>> FIRST_LENGTH_SHIFT);
         }
-        int length = Byte.SIZE + 1;
+        int length = SHORTEST;
         while (top(bits, length) >= CODE_LIMIT[length]) {
             length++;
         }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.http.h2;
 
 import io.millrace.proxy.http.wire.DecodedHeader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,30 +35,11 @@ final class StaticNames {
     };
 
     private static final int LONGEST = 27;
-    private static final int WORDS_PER_NAME = 4;
-    private static final int SLOT_BITS = 8;
-
-    /** The regular names as {@link FieldOctets#lowerWord}s, by index. */
-    private static final long[] WORDS = new long[(FIRST + REGULAR.length) * WORDS_PER_NAME];
-
-    /** A hash table of their indexes with linear probing; 0 for a free slot. */
-    private static final byte[] SLOTS = new byte[1 << SLOT_BITS];
-
-    static {
-        for (int index = FIRST; index < FIRST + REGULAR.length; index++) {
-            byte[] name = FieldOctets.ascii(REGULAR[index - FIRST]);
-            for (int at = 0; at < name.length; at += Long.BYTES) {
-                WORDS[index * WORDS_PER_NAME + at / Long.BYTES] = FieldOctets.lowerWord(name, at, name.length);
-            }
-            int slot = slot(WORDS[index * WORDS_PER_NAME], name.length);
-            while (SLOTS[slot] != 0) {
-                slot = slot + 1 & SLOTS.length - 1;
-            }
-            SLOTS[slot] = (byte) index;
-        }
-    }
+    private static final Entry[][] BY_LENGTH = byLength();
 
     private StaticNames() {}
+
+    private record Entry(byte[] name, int index) {}
 
     /** The whole static table. Index 1 comes first. */
     static DecodedHeader[] table() {
@@ -79,33 +61,38 @@ final class StaticNames {
         }
     }
 
+    private static Entry[][] byLength() {
+        List<List<Entry>> lists = new ArrayList<>();
+        for (int length = 0; length <= LONGEST; length++) {
+            lists.add(new ArrayList<>());
+        }
+        for (int i = 0; i < REGULAR.length; i++) {
+            byte[] name = REGULAR[i].getBytes(StandardCharsets.US_ASCII);
+            lists.get(name.length).add(new Entry(name, FIRST + i));
+        }
+        return lists.stream().map(list -> list.toArray(Entry[]::new)).toArray(Entry[][]::new);
+    }
+
     /** The index of a regular field's name in any case; 0 for one that is not in the table. */
     static int index(byte[] bytes, int from, int to) {
-        if (to - from > LONGEST) {
+        int length = to - from;
+        if (length > LONGEST) {
             return 0;
         }
-        long first = FieldOctets.lowerWord(bytes, from, to);
-        for (int slot = slot(first, to - from); SLOTS[slot] != 0; slot = slot + 1 & SLOTS.length - 1) {
-            int index = SLOTS[slot];
-            if (WORDS[index * WORDS_PER_NAME] == first && endsAlike(index * WORDS_PER_NAME, bytes, from, to)) {
-                return index;
+        for (Entry entry : BY_LENGTH[length]) {
+            if (same(entry.name, bytes, from)) {
+                return entry.index;
             }
         }
         return 0;
     }
 
-    private static int slot(long firstWord, int length) {
-        return (int) ((firstWord + length) * 0x9e37_79b9_7f4a_7c15L >>> Long.SIZE - SLOT_BITS);
-    }
-
-    /** Compares the words after the first, and that the table's name has no more. */
-    private static boolean endsAlike(int firstWordAt, byte[] bytes, int from, int to) {
-        int word = 1;
-        for (int at = from + Long.BYTES; at < to; at += Long.BYTES) {
-            if (WORDS[firstWordAt + word++] != FieldOctets.lowerWord(bytes, at, to)) {
+    private static boolean same(byte[] lowerCase, byte[] bytes, int from) {
+        for (int i = 0; i < lowerCase.length; i++) {
+            if (FieldOctets.lower(bytes[from + i]) != lowerCase[i]) {
                 return false;
             }
         }
-        return word == WORDS_PER_NAME || WORDS[firstWordAt + word] == 0;
+        return true;
     }
 }
