@@ -1,5 +1,6 @@
 package io.millrace.proxy.loop;
 
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * its CPU time. A pause saves that, but slows down a connection that waits for each reply and continues at once. The
  * loop therefore pauses only after a period with many events, of which few followed closely on their socket's last one.
  *
- * <p>Threading: one event loop.
+ * <p>Threading: one event loop, except {@link #endPause}.
  */
 @NullMarked
 final class EventBatching {
@@ -29,6 +30,7 @@ final class EventBatching {
     /** Batching needs less than one rapid event in this many. */
     private static final int EVENTS_PER_RAPID_EVENT = 8;
 
+    private final Semaphore tasksWaiting = new Semaphore(0);
     private long pollNanos;
     private long periodStartNanos;
     private int events;
@@ -44,6 +46,24 @@ final class EventBatching {
     long pauseNanos(long nowNanos) {
         long leftNanos = INTERVAL_NANOS - (nowNanos - pollNanos);
         return batching && leftNanos > INTERVAL_NANOS / 2 ? leftNanos : 0;
+    }
+
+    /** Waits for the given time or for {@link #endPause}, also one that came since the last pause. */
+    void pause(long nanos) {
+        try {
+            if (tasksWaiting.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+                tasksWaiting.drainPermits();
+            }
+        } catch (InterruptedException ignored) {
+            // An event loop ends by shutdown, not by an interrupt.
+        }
+    }
+
+    /** Another thread has a task for the loop. Threading: any. */
+    void endPause() {
+        if (tasksWaiting.availablePermits() == 0) {
+            tasksWaiting.release();
+        }
     }
 
     /** The loop is about to poll. */

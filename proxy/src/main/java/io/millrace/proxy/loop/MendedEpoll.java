@@ -13,7 +13,6 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.ArrayDeque;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Netty's epoll handler with rounds that one can ask for, and without two faults that it has in 4.2.18, each of which loses
@@ -89,7 +88,7 @@ final class MendedEpoll implements IoHandler, PollRounds {
         long nowNanos = NanoClock.now();
         long pauseNanos = batching.pauseNanos(nowNanos);
         if (pauseNanos > 0 && leave.canBlock()) {
-            LockSupport.parkNanos(pauseNanos);
+            batching.pause(pauseNanos);
             nowNanos = NanoClock.now();
         }
         batching.beginPoll(nowNanos);
@@ -137,6 +136,7 @@ final class MendedEpoll implements IoHandler, PollRounds {
 
     @Override
     public void wakeup() {
+        batching.endPause();
         epoll.wakeup();
     }
 

@@ -4,6 +4,9 @@ import static io.millrace.proxy.loop.EventBatching.INTERVAL_NANOS;
 import static io.millrace.proxy.loop.EventBatching.PERIOD_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +36,13 @@ class EventBatchingTest {
         assertThat(pauseAfter(10 * MICRO)).isZero();
         traffic(128, 20 * MICRO);
         assertThat(pauseAfter(10 * MICRO)).isEqualTo(INTERVAL_NANOS - 10 * MICRO);
+    }
+
+    @Test
+    void aTaskFromAnotherThreadEndsThePause() {
+        CompletableFuture<Void> paused = CompletableFuture.runAsync(() -> batching.pause(TimeUnit.MINUTES.toNanos(1)));
+        batching.endPause();
+        assertThat(paused).succeedsWithin(Duration.ofSeconds(10));
     }
 
     @Test
