@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LinkLease implements SocketAccount {
 
-    /** The current owner of a TCP socket. It is called in a turn of its own. */
+    /** The current owner of a TCP socket. It is called from a separate event loop task. */
     public interface User {
-        /** The link is dead: move what can move. */
+        /** The link is dead: retry the requests that can be retried, over another link. */
         void onLinkDown();
 
         /** New traffic should take another link: close the connection if it is idle. */
         default void onLinkRetired() {}
     }
 
-    /** How long a connection is reused that bypassed a link in backoff. Its successor tries that link again. */
+    /** How long to reuse a connection that bypassed a link in backoff. The next connection tries that link again. */
     private static final long DETOUR_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final EndpointLinks endpoint;
@@ -154,7 +154,7 @@ public final class LinkLease implements SocketAccount {
         return atSource;
     }
 
-    /** Marks the lease without calling its user. Returns whether {@link #notifyUser} has news. */
+    /** Marks the lease without calling its user. Returns whether {@link #notifyUser} has a change to report. */
     boolean follow(LinkSelection selection, boolean rebalance) {
         boolean dead = selection.dead(path) || (path.failing() && socket != null);
         if (dead && !down) {

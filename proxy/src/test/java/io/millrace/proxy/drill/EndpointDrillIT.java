@@ -53,6 +53,9 @@ class EndpointDrillIT {
             backends.get(0).restart();
             Steps.pass(Duration.ofSeconds(10));
             Seen seen = new Seen(load.end());
+            System.out.printf(
+                    "killed endpoint: %d of %d requests failed%n",
+                    seen.failures().size(), seen.samples().size());
             assertThat(seen.failures()).isEmpty();
             long lastNanos = seen.samples().get(seen.samples().size() - 1).dueNanos();
             assertThat(seen.between(lastNanos - 1_000_000_000, lastNanos)
@@ -72,6 +75,9 @@ class EndpointDrillIT {
             Steps.pass(Duration.ofSeconds(6));
             Seen seen = new Seen(load.end());
             assertThat(seen.failures()).isEmpty();
+            System.out.printf(
+                    "frozen endpoint: the slowest request took %d ms%n",
+                    seen.latency(100).toMillis());
             long decidedNanos = frozenNanos + OUT_OF_ROTATION.toNanos();
             assertThat(seen.between(decidedNanos, decidedNanos + A_WHILE.toNanos())
                             .latency(100))

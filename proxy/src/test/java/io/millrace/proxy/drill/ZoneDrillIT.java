@@ -62,6 +62,7 @@ class ZoneDrillIT {
             Seen seen = new Seen(load.end());
             assertThat(seen.failures()).isEmpty();
             Duration moved = seen.untilShare(backup.addresses(), 0.9, killedNanos);
+            System.out.printf("killed zone: 90 %% of requests moved within %d ms%n", moved.toMillis());
             assertThat(moved).isLessThan(Duration.ofSeconds(1));
             assertThat(count(node, started, FAILOVER)).isEqualTo(1);
             requireMeasuredAsSeen(node, started, moved);
@@ -144,6 +145,7 @@ class ZoneDrillIT {
             Steps.pass(Duration.ofSeconds(6));
             Seen seen = new Seen(load.end());
             Duration moved = seen.untilShare(backup.addresses(), 0.9, vanishedNanos);
+            System.out.printf("silent zone: 90 %% of requests moved within %d ms%n", moved.toMillis());
             assertThat(moved).isLessThan(Duration.ofSeconds(3));
             assertThat(seen.failures()).isEmpty();
             requireMeasuredAsSeen(node, started, moved);
