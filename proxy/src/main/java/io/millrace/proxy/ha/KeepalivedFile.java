@@ -39,7 +39,9 @@ public final class KeepalivedFile {
                     max_auto_priority
                     # Repeat gratuitous ARP, in case a neighbor missed it.
                     vrrp_garp_master_delay 1
-                    vrrp_garp_master_refresh 60
+                    vrrp_garp_master_refresh 10
+                    # After a partition, a holder that gives way makes the remaining one announce the addresses again.
+                    vrrp_higher_prio_send_advert true
                     enable_script_security
                     # With another user, "keepalived -t" of version 2.2.7 kills itself. The check drops root by itself.
                     script_user root

@@ -46,6 +46,7 @@ class HaCommandTest {
                 .isZero();
         assertThat(out.toString())
                 .contains("-fsgk ", " https://127.0.0.1:9901/ready\"", "priority 150", "advert_int 0.15", "nopreempt")
+                .contains("vrrp_higher_prio_send_advert true")
                 .containsIgnoringWhitespaces("virtual_ipaddress { 192.0.2.10/24 }")
                 .containsIgnoringWhitespaces("virtual_ipaddress_excluded { 2001:db8:0:0:0:0:0:10/128 }");
     }
