@@ -6,7 +6,7 @@
 #   bench/admin.sh [ROUNDS] [SECONDS] [RATE]       default: 2 rounds of 3 s at 5,000 requests a second, some 130 s in all
 #
 # A round before these, which is not told, gives the JVM's compilers their work; those of the generator, which begins anew for each study, have little.
-# Millrace has core 0 for itself; all else shares core 1. Needs nginx, wrk and curl, and ports 9790 to 9792.
+# Millrace has core 0 for itself; all else shares core 1. Needs nginx, wrk and curl, and ports 9790 to 9793.
 # MILLRACE_JAVA and MILLRACE_JVM_OPTS work as for bin/millrace. PRIORITIZE_TRAFFIC=false measures without node.prioritize-traffic.
 set -euo pipefail
 
@@ -102,7 +102,7 @@ events() {
   done
 }
 
-sed -e "s|@WORK@|$work|g; s|@FILES@|$work|g; s|@BACKEND@|9790|g" "$home/bench/peers/backend.conf" >"$work/backend.conf"
+sed -e "s|@WORK@|$work|g; s|@FILES@|$work|g; s|@BACKEND@|9790|g; s|@PRODUCTION_BACKEND@|9793|g" "$home/bench/peers/backend.conf" >"$work/backend.conf"
 cat >"$work/millrace.yaml" <<YAML
 node: { workers: 1, prioritize-traffic: ${PRIORITIZE_TRAFFIC:-true} }
 admin: { bind: 127.0.0.1:9792 }
