@@ -3,21 +3,47 @@ package io.millrace.proxy.compat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** The files that record the last release. The README beside them explains how they are made. */
+/** The files that record the releases, in one directory for each. The README beside them explains how they are made. */
 final class Baselines {
-    static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
+    /** The system property that names the release to record, by the first eight digits of its commit id. */
+    static final String RECORD = "millrace.compat.record";
 
     /** Whether this run records a release. */
-    static final boolean RECORDING = Boolean.getBoolean("millrace.compat.record");
+    static final boolean RECORDING = System.getProperty(RECORD) != null;
+
+    private static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
+
+    /** The baselines of features that a release did not have yet. Any other missing baseline is an error. */
+    private static final Map<String, Set<String>> ABSENT = Map.of("f26268db", Set.of("gtm.txt", "drill-plan.txt"));
 
     private Baselines() {}
 
-    static String read(String name) throws IOException {
-        return Files.readString(DIRECTORY.resolve(name));
+    /** The file or directory {@code name} of every release. */
+    static List<Path> ofEveryRelease(String name) throws IOException {
+        try (Stream<Path> entries = Files.list(DIRECTORY)) {
+            return entries.filter(Files::isDirectory)
+                    .filter(release -> !ABSENT.getOrDefault(
+                                    release.getFileName().toString(), Set.of())
+                            .contains(name))
+                    .map(release -> release.resolve(name))
+                    .sorted()
+                    .toList();
+        }
     }
 
-    static void write(String name, String text) throws IOException {
-        Files.writeString(DIRECTORY.resolve(name), text);
+    /** Writes a file of the release that this run records. */
+    static void record(String name, String text) throws IOException {
+        String release = System.getProperty(RECORD, "");
+        if (!release.matches("[0-9a-f]{8}")) {
+            throw new IllegalArgumentException(RECORD + ": " + release + " (expected: 8 digits of a commit id)");
+        }
+        Path file = DIRECTORY.resolve(release).resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.proxy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.Health;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.testing.EveryMeter;
@@ -9,6 +10,7 @@ import io.millrace.sessionsync.clock.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Everything that the last release offered is still there. Additions pass; removals and changes fail. */
+/** Everything that a release offered is still there. Additions pass; removals and changes fail. */
 class CompatibilityIT {
 
     @Test
@@ -27,6 +29,16 @@ class CompatibilityIT {
     @Test
     void keepsTheSessionsyncApi() throws IOException {
         assertCompatible("sessionsync.txt", LibrarySurface.ofLibraryWith(HybridClock.class));
+    }
+
+    @Test
+    void keepsTheGtmApi() throws IOException {
+        assertCompatible("gtm.txt", LibrarySurface.ofLibraryWith(TrafficManager.class));
+    }
+
+    @Test
+    void keepsDrillPlanKeysAndValues() throws ReflectiveOperationException, IOException {
+        assertCompatible("drill-plan.txt", ProgramSurface.drillPlan());
     }
 
     @Test
@@ -53,9 +65,13 @@ class CompatibilityIT {
     }
 
     static List<Path> releasedExamples() throws IOException {
-        try (Stream<Path> files = Files.list(Baselines.DIRECTORY.resolve("examples"))) {
-            return files.sorted().toList();
+        List<Path> examples = new ArrayList<>();
+        for (Path directory : Baselines.ofEveryRelease("examples")) {
+            try (Stream<Path> files = Files.list(directory)) {
+                files.filter(Files::isRegularFile).sorted().forEach(examples::add);
+            }
         }
+        return examples;
     }
 
     @ParameterizedTest
@@ -66,12 +82,14 @@ class CompatibilityIT {
 
     private static void assertCompatible(String baseline, Surface current) throws IOException {
         if (Baselines.RECORDING) {
-            Baselines.write(baseline, current.text());
+            Baselines.record(baseline, current.text());
         }
-        String released = Baselines.read(baseline);
-        assertThat(released).as(baseline).isNotBlank();
-        assertThat(current.breaksSince(Surface.parse(released)))
-                .as("incompatible changes since the release (%s)", baseline)
-                .isEmpty();
+        assertThat(Baselines.ofEveryRelease(baseline)).isNotEmpty().allSatisfy(file -> {
+            String released = Files.readString(file);
+            assertThat(released).isNotBlank();
+            assertThat(current.breaksSince(Surface.parse(released)))
+                    .as("incompatible changes since the release")
+                    .isEmpty();
+        });
     }
 }

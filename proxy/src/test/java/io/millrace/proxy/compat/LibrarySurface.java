@@ -109,6 +109,6 @@ final class LibrarySurface {
     }
 
     private static String shorten(String names) {
-        return names.replaceAll("io\\.millrace\\.(healthcheck|sessionsync)\\.|java\\.(lang|util)\\.", "");
+        return names.replaceAll("io\\.millrace\\.(gtm|healthcheck|sessionsync)\\.|java\\.(lang|util)\\.", "");
     }
 }

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.config.DrillPlanReader;
 import io.millrace.proxy.metrics.Scrape;
 import io.millrace.proxy.metrics.TableRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -25,8 +28,26 @@ final class ProgramSurface {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
     /** Labels whose values are fixed words, not names from the configuration or the JVM. */
-    private static final Set<String> ENUM_LABELS =
-            Set.of("area", "from", "kind", "of", "outcome", "percentile", "reason", "result", "side", "status");
+    private static final Set<String> ENUM_LABELS = Set.of(
+            "action",
+            "area",
+            "direction",
+            "from",
+            "kind",
+            "measure",
+            "of",
+            "outcome",
+            "percentile",
+            "phase",
+            "rcode",
+            "reason",
+            "result",
+            "side",
+            "state",
+            "status",
+            "transport",
+            "verdict",
+            "via");
 
     private ProgramSurface() {}
 
@@ -34,6 +55,17 @@ final class ProgramSurface {
     static Surface configuration() throws IOException {
         Surface surface = new Surface();
         describeSchema(JSON.readTree(ConfigSchema.json()), "$", /* input= */ true, surface);
+        return surface;
+    }
+
+    /** The same for a drill plan. No command prints its schema, so it is taken from the reader. */
+    static Surface drillPlan() throws ReflectiveOperationException {
+        Field root = DrillPlanReader.class.getDeclaredField("ROOT");
+        root.setAccessible(true);
+        Method schema = root.getType().getDeclaredMethod("schema");
+        schema.setAccessible(true);
+        Surface surface = new Surface();
+        describeSchema(JSON.valueToTree(schema.invoke(root.get(null))), "$", /* input= */ true, surface);
         return surface;
     }
 

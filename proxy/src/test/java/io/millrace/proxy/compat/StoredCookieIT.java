@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An affinity cookie that the last release issued still leads to its endpoint. */
+/** An affinity cookie that a release issued still leads to its endpoint. */
 class StoredCookieIT {
     /** A cookie depends on its endpoint's port. One is stored for each of these, and the first free port is used. */
     private static final List<Integer> PORTS = List.of(20811, 21812, 22813, 23814);
@@ -34,7 +34,7 @@ class StoredCookieIT {
     @CsvSource({"127.0.0.1, cookies-ipv4.txt", "[::1], cookies-ipv6.txt"})
     void leadsToItsEndpoint(String host, String baseline) throws Exception {
         if (Baselines.RECORDING) {
-            Baselines.write(baseline, issueCookies(host));
+            Baselines.record(baseline, issueCookies(host));
         }
         HttpServer sticky = PORTS.stream()
                 .flatMap(port -> serve(host, port).stream())
@@ -43,12 +43,14 @@ class StoredCookieIT {
         int port = sticky.getAddress().getPort();
         try (RecordingBackend other = RecordingBackend.start(BackendScript.ok("other"));
                 TestNode node = start(other.address(), host + ":" + port)) {
-            String cookie = Baselines.read(baseline).lines().toList().get(PORTS.indexOf(port));
-            for (int i = 0; i < 4; i++) {
-                WireResponse response = node.exchange(REQUEST + "Cookie: " + cookie + "\r\n\r\n");
-                assertThat(response.status()).isEqualTo(STICKY_STATUS);
-                assertThat(response.fields().all("Set-Cookie")).isEmpty();
-            }
+            assertThat(Baselines.ofEveryRelease(baseline)).isNotEmpty().allSatisfy(file -> {
+                String cookie = Files.readAllLines(file).get(PORTS.indexOf(port));
+                for (int i = 0; i < 4; i++) {
+                    WireResponse response = node.exchange(REQUEST + "Cookie: " + cookie + "\r\n\r\n");
+                    assertThat(response.status()).isEqualTo(STICKY_STATUS);
+                    assertThat(response.fields().all("Set-Cookie")).isEmpty();
+                }
+            });
         } finally {
             sticky.stop(0);
         }
