@@ -1,32 +1,92 @@
 package io.millrace.proxy.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.FullBacklog;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.TestTransport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+/**
+ * Counts the pauses of a real worker while many clients send single bytes.
+ *
+ * <p>The backend never accepts, so the worker does not read. That makes an event cheap enough for a slow machine to
+ * reach the rate at which batching starts.
+ */
 @ExtendWith(CleanState.class)
 class BatchEventsIT {
     private static final String SITE = """
-            listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: web } ]
-            pools: [ { name: web, endpoints: [ "127.0.0.1:1" ] } ]
+            listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: web } ]
+            pools: [ { name: web, endpoints: [ "%s" ], timeouts: { connect: 5m, connect-budget: 5m } } ]
             """;
+    private static final int CLIENTS = 400;
+    private static final int BYTES_PER_BURST = 50;
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final List<SocketChannel> clients = new ArrayList<>();
+
+    @AfterEach
+    void closeClients() throws IOException {
+        for (SocketChannel client : clients) {
+            client.close();
+        }
+    }
 
     @Test
-    void batchingIsOnByDefaultAndAReloadTurnsItOff() throws Exception {
-        String off = "node: { name: test, workers: 2, transport: %s, batch-events: false }\n%s"
-                .formatted(TestTransport.name(), SITE);
-        try (TestNode running = TestNode.start(2, SITE)) {
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "only epoll workers batch events")
+    void aBusyWorkerPausesByDefaultAndStopsAfterAReload() throws Exception {
+        try (FullBacklog backend = new FullBacklog();
+                TestNode running = TestNode.start(1, SITE.formatted(backend.address()))) {
+            for (int i = 0; i < CLIENTS; i++) {
+                SocketChannel client = SocketChannel.open(running.web());
+                clients.add(client);
+                client.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+            }
             Node node = running.node();
-            assertThat(node.workers().all()).extracting(Worker::batchesEvents).containsExactly(true, true);
+            long worker = node.workers()
+                    .all()
+                    .get(0)
+                    .loop()
+                    .submit(() -> Thread.currentThread().getId())
+                    .get();
+            Await.until(PATIENCE, () -> "the worker pauses", () -> pausesDuringBursts(worker, 1) >= 20);
 
+            String off = "node: { name: test, workers: 1, transport: %s, batch-events: false }\n%s"
+                    .formatted(TestTransport.name(), SITE.formatted(backend.address()));
             node.reload(((ConfigReader.Valid) ConfigReader.read("test.yaml", off)).config());
-            assertThat(node.workers().all()).extracting(Worker::batchesEvents).containsExactly(false, false);
+            Await.until(PATIENCE, () -> "the worker stops pausing", () -> pausesDuringBursts(worker, 3) == 0);
         }
+    }
+
+    /** The JVM counts a pause as a wait of the thread. It does not count the time in {@code epoll_wait}. */
+    private long pausesDuringBursts(long thread, int bursts) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long before = threads.getThreadInfo(thread).getWaitedCount();
+        ByteBuffer oneByte = ByteBuffer.allocateDirect(1);
+        try {
+            for (int i = 0; i < bursts * BYTES_PER_BURST * CLIENTS; i++) {
+                clients.get(i % CLIENTS).write(oneByte.clear());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return threads.getThreadInfo(thread).getWaitedCount() - before;
     }
 }
