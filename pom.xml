@@ -29,8 +29,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The newest Netty whose native parts all resolve from Maven Central; tcnative goes with it. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- CONTRIBUTING.md lists the code to check when these two change. -->
+    <netty.version>4.2.21.Final</netty.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jna.version>5.18.1</jna.version>
     <!-- Earlier 5.5 releases starve senders for ever after changes of membership. -->
@@ -94,6 +95,24 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- Newer than the tcnative of Netty's BOM. The classes and every native library must have the same version. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-classes</artifactId>
+        <version>${tcnative.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-aarch_64</classifier>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Netty's io_uring handler without three faults that it has in 4.2.18: a connection whose peer has sent FIN may never be
+ * Netty's io_uring handler without three faults that it has in 4.2.21: a connection whose peer has sent FIN may never be
  * written to again, a reset that comes right behind data is not noticed, and a loop that ends may have the kernel write into freed memory.
  *
  * <p>Threading: as Netty's.

@@ -85,7 +85,8 @@ final class EpollShare implements AutoCloseable {
 
     /** Says that an accepted socket is closed since the loop cannot look after it, at a bounded rate. */
     void tellNotRegistered(IOException cause) {
-        if (notRegisteredLog.tryTake(worker.coarseNanos())) {
+        // A loop that is shutting down refuses every registration, which is no fault.
+        if (!worker.loop().isShuttingDown() && notRegisteredLog.tryTake(worker.coarseNanos())) {
             LOG.warn("a connection is closed, the event loop cannot watch it: {}", cause.getMessage());
         }
     }

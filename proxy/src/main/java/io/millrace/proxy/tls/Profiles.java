@@ -1,6 +1,7 @@
 package io.millrace.proxy.tls;
 
 import io.millrace.proxy.config.TlsProfile;
+import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.util.List;
@@ -39,6 +40,10 @@ final class Profiles {
         if (provider == Provider.BORINGSSL) {
             builder.option(OpenSslContextOption.USE_TASKS, false);
             builder.option(OpenSslContextOption.GROUPS, GROUPS);
+            // By default Netty would compress the certificate chain on the worker, anew for each handshake.
+            builder.option(
+                    OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
+                    OpenSslCertificateCompressionConfig.newBuilder().build());
         }
     }
 

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.internal.tcnative.SSL;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -25,6 +26,12 @@ final class ServerContext {
 
     /** A chain of four RSA certificates with long lists of names; a client's own goes into each of its requests. */
     private static final int MAX_CLIENT_CHAIN_BYTES = 16 << 10;
+
+    /**
+     * BoringSSL accepts a ticket only under the same session ID context, and Netty's differs for each context that it
+     * builds. With a fixed one, tickets survive a reload. The ticket keys separate listeners and client CAs.
+     */
+    private static final byte[] SESSION_ID_CONTEXT = "millrace".getBytes(StandardCharsets.US_ASCII);
 
     private final Identity identity;
     private final SslContext context;
@@ -55,6 +62,7 @@ final class ServerContext {
         if (context.sessionContext() instanceof OpenSslServerSessionContext sessions) {
             // A session is kept by its client, or not at all: a table of them would be one more thing to bound.
             sessions.setSessionCacheEnabled(false);
+            sessions.setSessionIdContext(SESSION_ID_CONTEXT);
         }
     }
 
