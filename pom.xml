@@ -84,13 +84,20 @@
     <jvm.unsafe></jvm.unsafe>
     <!-- Tests end before it pays to compile them well, or to collect garbage on several threads. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>
-    <!-- A JUnit tag expression. -->
-    <test.scope>!lab</test.scope>
-    <test.integration>**/*IT.java</test.integration>
-    <!-- Processes among which the test classes are divided. Within one they run in turn, since they count its descriptors and threads. -->
-    <test.forks>2</test.forks>
+    <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
+    <test.releaseTags>soak | conformance | packages | benchmarks</test.releaseTags>
+    <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
+    <test.scope>!(lab | ${test.releaseTags})</test.scope>
+    <!-- The directory of the Java packages whose tests run. -->
+    <test.root>io/millrace</test.root>
+    <test.unit>${test.root}/**/*Test.java</test.unit>
+    <test.integration>${test.root}/**/*IT.java</test.integration>
+    <!-- The JVMs that share the test classes. Each runs one class at a time, since tests count its file descriptors and threads. -->
+    <test.unitForks>2</test.unitForks>
+    <!-- More than there are cores, because integration tests mostly wait. -->
+    <test.forks>4</test.forks>
     <!-- Seconds after which such a process is ended: something in it hangs that no timeout of a test reaches. -->
-    <test.mostSeconds>7200</test.mostSeconds>
+    <test.mostSeconds>1800</test.mostSeconds>
   </properties>
 
   <dependencyManagement>
@@ -336,9 +343,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g -Dio.netty.leakDetection.level=paranoid</argLine>
-            <forkCount>${test.forks}</forkCount>
+            <forkCount>${test.unitForks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
+            <includes>${test.unit}</includes>
             <groups>${test.scope}</groups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           </configuration>
@@ -353,7 +361,7 @@
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
             <includes>${test.integration}</includes>
-            <groups>${test.scope} &amp; !timing</groups>
+            <groups>${test.scope}</groups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
               <!-- Of the JDK's HTTP server, which tests and the demo use; read once. Without it each answer takes 40 ms. -->
@@ -366,21 +374,6 @@
                 <goal>integration-test</goal>
                 <goal>verify</goal>
               </goals>
-            </execution>
-            <execution>
-              <!-- Tests that depend on real time run alone and get one rerun, since a busy machine can fail them. -->
-              <id>timing</id>
-              <goals>
-                <goal>integration-test</goal>
-                <goal>verify</goal>
-              </goals>
-              <configuration>
-                <groups>${test.scope} &amp; timing</groups>
-                <forkCount>1</forkCount>
-                <rerunFailingTestsCount>1</rerunFailingTestsCount>
-                <reportsDirectory>${project.build.directory}/failsafe-reports-timing</reportsDirectory>
-                <summaryFile>${project.build.directory}/failsafe-reports-timing/failsafe-summary.xml</summaryFile>
-              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -435,29 +428,28 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway; .mvn/lint.xml has the rules. -->
+      <!-- The format check, Error Prone and NullAway, for .ci/lint. The rules are in .mvn/lint.xml. -->
       <id>lint</id>
-      <activation>
-        <property>
-          <name>!lint.skip</name>
-        </property>
-      </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
@@ -514,21 +506,63 @@
       </properties>
     </profile>
     <profile>
-      <!-- The longer proofs: soak, real servers. Needs the packages that .ci/run installs. -->
+      <!-- Real clients, servers and processes, for .ci/run. A release tag on a method overrides the tag of its class. -->
       <id>lab</id>
       <properties>
-        <test.scope>lab</test.scope>
-        <!-- Load tests need the whole machine. -->
+        <test.scope>lab &amp; !(${test.releaseTags})</test.scope>
+        <test.forks>3</test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The socket contract tests, for other transports and JDKs. -->
+      <id>contract</id>
+      <properties>
+        <test.unit>${test.root}/**/loop/*Test.java</test.unit>
+        <test.integration>
+          ${test.root}/**/socket/*IT.java,
+          ${test.root}/**/tls/*IT.java,
+          ${test.root}/**/upstream/*IT.java,
+          ${test.root}/**/l4/**/*IT.java,
+          ${test.root}/**/http/*IT.java,
+          ${test.root}/**/probe/*IT.java,
+          ${test.root}/**/*RelayIT.java
+        </test.integration>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Load needs the whole machine, and code that is compiled as in production. -->
+      <id>soak</id>
+      <properties>
+        <test.scope>soak</test.scope>
+        <test.unitForks>1</test.unitForks>
         <test.forks>1</test.forks>
-        <!-- Load needs code that is compiled as in production. -->
         <jvm.short></jvm.short>
       </properties>
     </profile>
     <profile>
-      <!-- For other JDKs and transports: the unit tests, and of the integration tests only the socket contract tests. -->
-      <id>contract</id>
+      <!-- proxy/pom.xml fetches the suites. -->
+      <id>conformance</id>
       <properties>
-        <test.integration>**/socket/*IT.java,**/tls/*IT.java,**/upstream/*IT.java,**/l4/**/*IT.java,**/http/*IT.java,**/probe/*IT.java,**/*RelayIT.java</test.integration>
+        <test.scope>conformance</test.scope>
+        <test.forks>2</test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Installs and runs the tarball, the Debian package and the container image. -->
+      <id>packages</id>
+      <properties>
+        <test.scope>packages</test.scope>
+        <test.forks>2</test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The checks of the benchmarks, and measurements that only report. -->
+      <id>benchmarks</id>
+      <properties>
+        <test.scope>benchmarks</test.scope>
+        <test.unitForks>1</test.unitForks>
+        <test.forks>1</test.forks>
+        <jvm.short></jvm.short>
       </properties>
     </profile>
   </profiles>

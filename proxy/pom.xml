@@ -372,7 +372,7 @@
   <profiles>
     <profile>
       <!-- The tarball and the Debian package. -Dpackages.skip leaves them out. -->
-      <id>packages</id>
+      <id>build-packages</id>
       <activation>
         <property>
           <name>!packages.skip</name>
@@ -571,7 +571,7 @@
     </profile>
     <profile>
       <!-- Conformance suites that are only published inside plugins of Maven: they are unpacked or run from there, and no test sees their classes. -->
-      <id>lab</id>
+      <id>conformance</id>
       <build>
         <plugins>
           <plugin>

@@ -19,7 +19,7 @@ final class NodeSpec {
             "transport",
             Scalars.oneOf(Transport.class, transport -> transport.name().toLowerCase(Locale.ROOT)),
             "auto",
-            "I/O transport; auto uses epoll, falls back to nio, and never picks io_uring");
+            "I/O transport; auto uses epoll and falls back to nio. io_uring is experimental and can hang on stop");
     private static final Key<Duration> SHUTDOWN_DELAY = Key.withDefault(
             "shutdown-delay",
             Scalars.duration("0s", "1h"),

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Loops of io_uring that end while a timer is set. Where the kernel writes into freed memory, the C library aborts the process of this test. */
-@Tag("lab")
+@Tag("soak")
 @Timeout(120)
 final class EndingRingsIT {
     private static final int THREADS = 6;
