@@ -27,10 +27,9 @@ import org.junit.jupiter.api.Test;
 
 /** What the demo invites its user to try, tried. */
 @Tag("lab")
-@Tag("timing")
 class DemoFailoverIT {
 
-    private static final Duration LONGER_THAN_A_MOMENT = Duration.ofSeconds(20);
+    private static final Duration LONGER_THAN_A_MOMENT = Duration.ofSeconds(60);
 
     private final HttpClient client = HttpClient.newHttpClient();
     private DemoPorts ports;
@@ -53,7 +52,9 @@ class DemoFailoverIT {
 
     /** The times alone are others: the user's are made for watching. */
     private static String quick(String text) {
-        return text.replace("interval: 1s", "interval: 250ms").replace("hold-down: 2s", "hold-down: 500ms");
+        return text.replace("interval: 1s", "interval: 250ms")
+                .replace("timeout: 300ms", "timeout: 20s")
+                .replace("hold-down: 2s", "hold-down: 500ms");
     }
 
     @AfterEach

@@ -10,10 +10,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("timing")
 class DemoTrafficIT {
     private static final String RESPONSE = "HTTP/1.1 200 OK\r\nX-Served-By: zone-a\r\nContent-Length: 0\r\n\r\n";
 

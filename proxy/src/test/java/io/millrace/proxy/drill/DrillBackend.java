@@ -1,10 +1,9 @@
 package io.millrace.proxy.drill;
 
+import io.millrace.proxy.demo.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,10 +18,8 @@ import java.util.concurrent.TimeUnit;
  * meanwhile.
  */
 final class DrillBackend implements AutoCloseable {
-    private static final int FIRST_PORT = 21_000;
-    private static final int LAST_PORT = 29_999;
+
     private static final Duration END = Duration.ofSeconds(30);
-    private static int nextPort = FIRST_PORT;
 
     private final List<String> launcher;
     private final List<String> addresses = new ArrayList<>();
@@ -32,7 +29,7 @@ final class DrillBackend implements AutoCloseable {
     private DrillBackend(List<String> launcher, String host, int endpoints) throws IOException, InterruptedException {
         this.launcher = launcher;
         for (int i = 0; i < endpoints; i++) {
-            addresses.add(host + ":" + freePort());
+            addresses.add(host + ":" + FreePorts.next());
         }
         restart();
     }
@@ -45,18 +42,6 @@ final class DrillBackend implements AutoCloseable {
     /** Starts a process with {@code endpoints} endpoints in {@code namespace}. */
     static DrillBackend startIn(DrillNamespace namespace, int endpoints) throws IOException, InterruptedException {
         return new DrillBackend(namespace.inside(), DrillNamespace.ADDRESS, endpoints);
-    }
-
-    private static synchronized int freePort() {
-        for (; nextPort <= LAST_PORT; nextPort++) {
-            try (ServerSocket free = new ServerSocket()) {
-                free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), nextPort));
-                return nextPort++;
-            } catch (IOException taken) {
-                continue;
-            }
-        }
-        throw new AssertionError("no free port in " + FIRST_PORT + ".." + LAST_PORT);
     }
 
     /** Lets each endpoint answer some thousand requests, so that what is measured later is not how a JVM warms up. */

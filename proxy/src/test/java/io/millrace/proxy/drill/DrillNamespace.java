@@ -11,8 +11,9 @@ import java.util.List;
  * cable.
  */
 final class DrillNamespace implements AutoCloseable {
-    private static final String OUTSIDE = "10.213.7.1/30";
-    static final String ADDRESS = "10.213.7.2";
+    private static final String NETWORK = "10.213." + ProcessHandle.current().pid() % 256;
+    private static final String OUTSIDE = NETWORK + ".1/30";
+    static final String ADDRESS = NETWORK + ".2";
 
     /** Of its own for each process: the kernel takes a namespace away a moment after its last socket. */
     private final String name = "millrace" + ProcessHandle.current().pid();

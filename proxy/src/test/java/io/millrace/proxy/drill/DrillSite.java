@@ -4,8 +4,14 @@ import java.util.List;
 
 /** Configurations of drills: one listener, and one pool {@code web} with an HTTP check. */
 final class DrillSite {
-    /** Requests per second; less on a machine that is busy with other things. */
-    static final int PER_SECOND = Integer.getInteger("millrace.drill.rate", 2_000);
+    /** Requests per second: enough that some are under way at every moment. */
+    static final int PER_SECOND = 200;
+
+    /** For backends that refuse connections. No stall of a healthy backend reaches its timeout. */
+    static final String REFUSAL_CHECK = check("20s");
+
+    /** For backends that fall silent. Its timeout is still longer than a stall on a busy machine. */
+    static final String SILENCE_CHECK = check("3s");
 
     /** What a site that must notice a black hole within three seconds would write. */
     static final String FAST_CHECK = "health-check: { type: http, interval: 500ms, timeout: 300ms, fall: 2 }";
@@ -13,6 +19,11 @@ final class DrillSite {
     static final String DEFAULT_CHECK = "health-check: { type: http }";
 
     private DrillSite() {}
+
+    private static String check(String timeout) {
+        return "health-check: { type: http, interval: 200ms, fast-interval: 200ms, longest-interval: 200ms, fall: 2, timeout: "
+                + timeout + " }";
+    }
 
     static String oneZone(List<DrillBackend> backends, String... poolLines) {
         return head(poolLines) + zone("a", "primary", backends);

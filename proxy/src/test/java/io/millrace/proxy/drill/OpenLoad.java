@@ -134,9 +134,22 @@ final class OpenLoad implements AutoCloseable {
         return samples();
     }
 
+    /** Waits until {@code backend} has served 50 requests that are due from now on. */
+    void awaitServedBy(DrillBackend backend) {
+        long sinceNanos = System.nanoTime();
+        List<String> addresses = backend.addresses();
+        Steps.await(
+                "responses from " + addresses,
+                () -> samples().stream()
+                                .filter(sample -> sample.dueNanos() - sinceNanos >= 0)
+                                .filter(sample -> sample.ok() && addresses.contains(sample.servedBy()))
+                                .count()
+                        >= 50);
+    }
+
     /** What has ended so far. */
-    List<Sample> samples() throws Exception {
-        return loop.submit(() -> List.copyOf(samples)).get();
+    List<Sample> samples() {
+        return loop.submit(() -> List.copyOf(samples)).syncUninterruptibly().getNow();
     }
 
     private int running() {

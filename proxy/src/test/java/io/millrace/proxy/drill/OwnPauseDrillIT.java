@@ -8,20 +8,20 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The balancer itself is frozen, or its machine's clock jumps: no endpoint is to blame, and none is blamed. */
 @Tag("lab")
-@Tag("timing")
 class OwnPauseDrillIT {
     private static final List<Path> FAKETIME = Stream.of("x86_64", "aarch64")
             .map(machine -> Path.of("/usr/lib/" + machine + "-linux-gnu/faketime/libfaketimeMT.so.1"))
@@ -30,24 +30,33 @@ class OwnPauseDrillIT {
     @TempDir
     private Path folder;
 
-    private DrillBackend primary;
-    private DrillBackend backup;
+    @AutoClose
+    private static DrillBackend primary;
 
-    @BeforeEach
-    void startBackends() throws Exception {
+    @AutoClose
+    private static DrillBackend backup;
+
+    @BeforeAll
+    static void startBackends() throws Exception {
         primary = DrillBackend.start(3);
         backup = DrillBackend.start(3);
     }
 
-    @AfterEach
-    void endBackends() {
-        primary.close();
-        backup.close();
+    /**
+     * A check is nearly always under way, and one timeout marks an endpoint DOWN. The timeout is shorter than the pause, and
+     * longer than a stall of a backend on a busy machine.
+     */
+    private static String config() {
+        return DrillSite.twoZones(
+                primary,
+                backup,
+                "health-check: { type: http, path: \"/?delay=450\", interval: 500ms, timeout: 4s, fall: 1 }",
+                "ejection: { window: 1s }");
     }
 
     private MillraceProgram start(Map<String, String> environment) throws IOException {
-        String config = DrillSite.twoZones(primary, backup, DrillSite.FAST_CHECK);
-        MillraceProgram millrace = new MillraceProgram(folder.resolve("millrace.yaml"), config, environment);
+
+        MillraceProgram millrace = new MillraceProgram(folder.resolve("millrace.yaml"), config(), environment);
         millrace.process().awaitCount("ENDPOINT_UP", 6);
         return millrace;
     }
@@ -55,8 +64,9 @@ class OwnPauseDrillIT {
     /* Long enough for several rounds of probes and a window of live traffic to have judged. */
     private static void watch(MillraceProgram millrace) throws Exception {
         InetSocketAddress web = new InetSocketAddress("127.0.0.1", millrace.port());
-        try (OpenLoad load = new OpenLoad(web, "/?delay=5", 200)) {
-            Steps.pass(Duration.ofSeconds(12));
+        try (OpenLoad load = new OpenLoad(web, "/?delay=5", 100)) {
+            Steps.pass(Duration.ofSeconds(2));
+            load.awaitServedBy(primary);
             assertThat(new Seen(load.end()).failures()).isEmpty();
         }
     }
@@ -69,14 +79,13 @@ class OwnPauseDrillIT {
     @Test
     void aPauseOfFiveSecondsEjectsNobody() throws Exception {
         try (MillraceProgram millrace = start(Map.of())) {
-            watch(millrace);
             InetSocketAddress web = new InetSocketAddress("127.0.0.1", millrace.port());
-            try (OpenLoad load = new OpenLoad(web, "/?delay=50", 200)) {
-                Steps.pass(Duration.ofSeconds(2));
+            try (OpenLoad load = new OpenLoad(web, "/?delay=50", 100)) {
+                load.awaitServedBy(primary);
                 millrace.process().signal("STOP");
                 Steps.pass(Duration.ofSeconds(5));
                 millrace.process().signal("CONT");
-                Steps.pass(Duration.ofSeconds(5));
+                load.awaitServedBy(primary);
                 assertThat(new Seen(load.end()).failures()).isEmpty();
             }
             watch(millrace);
@@ -91,7 +100,7 @@ class OwnPauseDrillIT {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("none of " + FAKETIME + " (expected: the package faketime)"));
         Path clock = folder.resolve("clock");
-        Files.writeString(clock, "+0");
+        setClock("+0");
         Map<String, String> environment = Map.of(
                 "LD_PRELOAD",
                 library.toString(),
@@ -103,7 +112,7 @@ class OwnPauseDrillIT {
                 "1");
         try (MillraceProgram millrace = start(environment)) {
             for (String jump : List.of("+1h", "-1h", "+0")) {
-                Files.writeString(clock, jump);
+                setClock(jump);
                 watch(millrace);
             }
             requireNobodyBlamed(millrace);
@@ -111,10 +120,18 @@ class OwnPauseDrillIT {
         }
     }
 
+    /** Atomic, because the node reads the file whenever it reads the clock. */
+    private void setClock(String offset) throws IOException {
+        Files.move(
+                Files.writeString(folder.resolve("clock.new"), offset),
+                folder.resolve("clock"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
     /** A line logged after the jump carries the wrong hour, or the jumps were none. */
     private void requireJumpSeen(MillraceProgram millrace) throws Exception {
-        Files.writeString(folder.resolve("clock"), "+1h");
-        millrace.reload(DrillSite.twoZones(primary, backup, DrillSite.FAST_CHECK));
+        setClock("+1h");
+        millrace.reload(config());
         List<String> lines = millrace.process().lines();
         String first = lines.get(0);
         String last = lines.get(lines.size() - 1);

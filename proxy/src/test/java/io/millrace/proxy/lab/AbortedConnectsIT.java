@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hundred thousand clients that connect and are gone: nothing of them stays, and no loop is busy with them. */
-@Tag("lab")
+@Tag("soak")
 @Timeout(240)
 @ExtendWith(CleanState.class)
 final class AbortedConnectsIT {

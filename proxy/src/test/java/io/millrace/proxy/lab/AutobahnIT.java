@@ -19,10 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The Autobahn suite's 247 WebSocket cases of behaviour: a server behind Millrace does in each what it does itself.
  */
-@Tag("lab")
+@Tag("conformance")
 @Timeout(600)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class AutobahnIT {
     private static final int CASES = 247;
 

@@ -33,7 +33,7 @@ public final class Browser implements AutoCloseable {
     public static final String TAB = "\uE004";
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String STARTED = "started successfully on port ";
 
     private final HttpClient client = HttpClient.newHttpClient();

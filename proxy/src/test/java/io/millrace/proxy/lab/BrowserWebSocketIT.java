@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A WebSocket of Chromium, which opens it on the HTTP/2 connection that its page came over, since the node offers that. */
 @Tag("lab")
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(CleanState.class)
 final class BrowserWebSocketIT {
     /** Sends a text that is larger than all windows, and closes when that is back. */

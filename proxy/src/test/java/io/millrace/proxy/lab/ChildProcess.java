@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * <p>Ownership: closing ends it and the processes it started, by their ids.
  */
 public final class ChildProcess implements AutoCloseable {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final Process process;
     private final List<String> lines = new CopyOnWriteArrayList<>();

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Ten thousand connections of both kinds of listener, from several addresses, which both of their ends cut in any phase, with
+ * Thousands of connections of both kinds of listener, from several addresses, which both of their ends cut in any phase, with
  * bodies under way. Each has a number, which its client tells first, and all that it carries either way follows from that.
  *
  * <p>Limits: {@value #LANES} connections at once. Chance: {@code -Dmillrace.cut.seed}, printed; what the peers do follows from it.
@@ -52,7 +52,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY", "answer not passed on"})
 final class CutAnywhereIT {
 
-    private static final int CONNECTIONS = 10_000;
     private static final int LANES = 32;
     private static final int ADDRESSES = 8;
     private static final int LARGEST_BODY_BYTES = 1 << 20;
@@ -117,12 +116,22 @@ final class CutAnywhereIT {
 
     @Test
     void carriesNothingStrangeAndLeavesNoDescriptorAndNoPipe() throws Exception {
+        cut(1_000);
+    }
+
+    @Test
+    @Tag("soak")
+    void tenThousandConnectionsCarryNothingStrangeAndLeaveNothing() throws Exception {
+        cut(10_000);
+    }
+
+    private void cut(int connections) throws Exception {
         try (TestNode node = TestNode.start(config())) {
             SplittableRandom random = new SplittableRandom(~SEED);
             lanes(node, random, LANES * 4);
             requireRest(node);
             int before = OpenDescriptors.count();
-            lanes(node, random, CONNECTIONS);
+            lanes(node, random, connections);
             requireRest(node);
             Await.until(
                     Duration.ofSeconds(20),

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @Timeout(120)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class DeadLogIT {
 
     /** More than a disk of 192 KiB, or the buffers of both kernels and the ring, hold of lines with such a target. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The .deb and the Containerfile, each in its own copy of a fresh Debian root. */
-@Tag("lab")
+@Tag("packages")
 final class DebianPackagesIT {
     private static final String CONFIG = "/etc/millrace/millrace.yaml";
     private static final String ENABLED = "/etc/systemd/system/multi-user.target.wants/millrace.service";
@@ -70,7 +70,7 @@ final class DebianPackagesIT {
     void theContainerfileMakesANonRootImageThatRunsReadOnly() throws Exception {
         DebianRoot root = fresh.copyTo(directory.resolve("image"));
         ContainerImage image = ContainerImage.build(root, Packages.CHECKOUT);
-        int port = FreePorts.forDemo().http();
+        int port = FreePorts.next();
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
                 NotifySocket readiness = notifySocket(root)) {
             root.write(CONFIG, Packages.configuration(port, backend));

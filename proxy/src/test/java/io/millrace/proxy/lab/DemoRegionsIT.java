@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.demo.DemoPorts;
 import io.millrace.proxy.demo.FreePorts;
-import io.millrace.proxy.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,12 +21,7 @@ class DemoRegionsIT {
     @Test
     void thePrintedLinesShowTheSwitchAndTheReturn(@TempDir Path directory) throws Exception {
         DemoPorts ports = FreePorts.forDemo();
-        try (ChildProcess demo = new ChildProcess(
-                Map.of(),
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.millrace.proxy.cli.Main",
+        try (ChildProcess demo = CommandProcess.start(
                 "demo",
                 "--http-port=" + ports.http(),
                 "--tcp-port=" + ports.tcp(),
@@ -41,7 +34,7 @@ class DemoRegionsIT {
             for (String line : demo.lines()) {
                 if (line.startsWith("  dig ")) {
                     String expected = line.replaceFirst(".*# ([0-9.]+).*", "$1");
-                    Await.until(line, () -> run(line).equals(expected));
+                    Poll.until(() -> line, () -> run(line).equals(expected));
                     answers.add(expected);
                 } else if (line.startsWith("  curl ") && line.contains("/regions/")) {
                     assertThat(run(line.replaceFirst("; sleep.*", ""))).contains("region-b runs");

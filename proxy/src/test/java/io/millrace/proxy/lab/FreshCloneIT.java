@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's first command in a fresh clone of the last commit. */
-@Tag("lab")
+@Tag("packages")
 final class FreshCloneIT {
     private static final String COMMAND = "bin/millrace demo";
 

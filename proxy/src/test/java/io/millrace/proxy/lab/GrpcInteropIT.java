@@ -16,10 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** gRPC's interoperability suite: its client and its service, without Millrace, and through it in clear text and over TLS. */
-@Tag("lab")
+@Tag("conformance")
 @Timeout(60)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class GrpcInteropIT {
     @TempDir
     private static Path folder;

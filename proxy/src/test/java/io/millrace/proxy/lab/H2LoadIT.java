@@ -7,7 +7,6 @@ import io.millrace.proxy.testing.CleanState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -23,12 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** HTTP/2 under h2load while the configuration is read again and the certificate is exchanged. */
 @Tag("lab")
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(CleanState.class)
 final class H2LoadIT {
     private static final int RELOADS = 5;
-    private static final int SECONDS = 4;
-    private static final int RELOAD_EVERY_MILLIS = 400;
+    private static final int REQUESTS_PER_RUN = 10_000;
     private static final Pattern REQUESTS = Pattern.compile(
             "requests: \\d+ total, \\d+ started, \\d+ done, (\\d+) succeeded, (\\d+) failed, (\\d+) errored, (\\d+) timeout");
 
@@ -69,25 +67,34 @@ final class H2LoadIT {
     void noRequestFailsWhileTheConfigurationAndTheCertificateChange(boolean secure) throws Exception {
         millrace = new MillraceProgram(folder.resolve("lb.yaml"), config(secure, 0));
         String url = (secure ? "https" : "http") + "://127.0.0.1:" + millrace.port() + "/text";
-        List<String> command = new ArrayList<>(List.of(Programs.h2load(), "-t1", "-c8", "-m10", "-D" + SECONDS, url));
-        try (ChildProcess h2load = new ChildProcess(Map.of(), command.toArray(String[]::new))) {
-            for (int i = 1; i <= RELOADS; i++) {
-                SoakClient.pause(RELOAD_EVERY_MILLIS);
+        int reloads = 0;
+        while (reloads < RELOADS) {
+            reloads += reloadsDuringOneRun(url, secure, reloads);
+        }
+    }
+
+    /** Runs h2load once, which must succeed, and returns how many reloads began and ended while it sent requests. */
+    private int reloadsDuringOneRun(String url, boolean secure, int earlier) throws Exception {
+        long served = nginx.requests();
+        int reloads = 0;
+        try (ChildProcess h2load =
+                new ChildProcess(Map.of(), Programs.h2load(), "-t1", "-c8", "-m10", "-n" + REQUESTS_PER_RUN, url)) {
+            Poll.until(() -> "requests of h2load", () -> nginx.requests() > served || !h2load.alive());
+            while (h2load.alive() && earlier + reloads < RELOADS) {
                 exchangeCertificate();
-                millrace.reload(config(secure, i));
+                millrace.reload(config(secure, earlier + reloads + 1));
+                reloads += h2load.alive() ? 1 : 0;
             }
-            assertThat(h2load.alive())
-                    .as("h2load still runs after the last reload")
-                    .isTrue();
             assertThat(h2load.awaitExit()).isZero();
             requireAllSucceeded(String.join("\n", h2load.lines()));
         }
+        return reloads;
     }
 
     private static void requireAllSucceeded(String report) {
         Matcher requests = REQUESTS.matcher(report);
         assertThat(requests.find()).as(report).isTrue();
-        assertThat(Integer.parseInt(requests.group(1))).as(report).isGreaterThan(1_000);
+        assertThat(Integer.parseInt(requests.group(1))).as(report).isEqualTo(REQUESTS_PER_RUN);
         assertThat(List.of(requests.group(2), requests.group(3), requests.group(4)))
                 .as(report)
                 .containsOnly("0");

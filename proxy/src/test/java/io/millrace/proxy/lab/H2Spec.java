@@ -15,7 +15,7 @@ import org.w3c.dom.NodeList;
 final class H2Spec {
     private static final String ARCHIVE = "h2spec/2.2.0/h2spec_linux_amd64.tar.gz";
     /** How long it waits for what a server should do; more than its own 2 s, since the machine is shared. */
-    private static final String TIMEOUT_SECONDS = "4";
+    private static final String TIMEOUT_SECONDS = "10";
 
     private final Path folder;
     private int runs;

@@ -15,10 +15,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** h2spec against Millrace in front of nginx: every case passes, the strict one too, in clear text and over TLS. */
-@Tag("lab")
+@Tag("conformance")
 @Timeout(120)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class H2SpecIT {
     private static final int CASES = 145;
     private static final int STRICT_CASES = 146;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.lab;
 
+import io.millrace.proxy.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +38,7 @@ final class Haproxy implements AutoCloseable {
 
     /** Starts it with {@code config}, written to {@code file}, in which PORT stands for the port it is to accept on. */
     Haproxy(Path file, String config) throws IOException {
-        port = Nginx.freePort();
+        port = FreePorts.next();
         Files.writeString(file, config.replace("PORT", Integer.toString(port)));
         process = new ChildProcess(Map.of(), Programs.haproxy(), "-db", "-f", file.toString());
         try {

@@ -18,6 +18,12 @@ final class InteropClient extends AbstractInteropTest implements AutoCloseable {
         return channels.get();
     }
 
+    /** The suite's own 5 s are too few for its largest messages on a busy machine. */
+    @Override
+    protected int operationTimeoutMillis() {
+        return 30_000;
+    }
+
     /** What the suite counts needs a server in this object. */
     @Override
     protected boolean metricsExpected() {

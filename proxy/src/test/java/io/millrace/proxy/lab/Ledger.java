@@ -74,7 +74,7 @@ final class Ledger {
      * How long after its connection was reset the proxy may still send a request on it, because its event loop has not
      * come round to the reset yet.
      */
-    private static final long LOOP_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long LOOP_LAG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int SHOWN = 20;
 

@@ -37,6 +37,10 @@ final class LoggingClient implements AutoCloseable {
         });
     }
 
+    int count() {
+        return log.size();
+    }
+
     /** The log so far, oldest first. */
     List<Entry> entries() {
         return log.stream().sorted(Comparator.comparingLong(Entry::sentMillis)).toList();

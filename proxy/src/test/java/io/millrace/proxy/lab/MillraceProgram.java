@@ -15,6 +15,10 @@ public final class MillraceProgram implements AutoCloseable {
             Path.of("..", "bin", "millrace").toAbsolutePath().normalize();
     private static final Pattern LISTENER = Pattern.compile("listener web .*127\\.0\\.0\\.1:(\\d+)");
 
+    /** The least CPU time for a process that lives for seconds. */
+    private static final String QUICK_START =
+            "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dmillrace.rehearsal.exchanges=0";
+
     private final Path file;
     private final ChildProcess process;
     private final int port;
@@ -25,11 +29,12 @@ public final class MillraceProgram implements AutoCloseable {
         this(file, config, Map.of());
     }
 
-    /** The same with {@code environment} added. */
+    /** The same with {@code environment} added. Its {@code MILLRACE_JVM_OPTS} replace the options for a quick start. */
     public MillraceProgram(Path file, String config, Map<String, String> environment) throws IOException {
         this.file = file;
         write(config);
         Map<String, String> all = new HashMap<>(environment);
+        all.putIfAbsent("MILLRACE_JVM_OPTS", QUICK_START);
         all.put("MILLRACE_JAVA", System.getProperty("java.home"));
         process = new ChildProcess(all, LAUNCHER.toString(), "run", file.toString());
         port = awaitPort();

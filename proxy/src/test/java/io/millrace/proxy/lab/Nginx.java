@@ -1,9 +1,12 @@
 package io.millrace.proxy.lab;
 
+import io.millrace.proxy.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +44,7 @@ final class Nginx implements AutoCloseable {
                 root FOLDER/html;
                 add_header X-Served-By NAME always;
                 location / { }
+                location = /stub-status { stub_status; }
                 LOCATIONS
                 location /few/ { keepalive_requests 7; alias FOLDER/html/; }
                 location /few-posts { keepalive_requests 7; return 204; }
@@ -65,6 +69,7 @@ final class Nginx implements AutoCloseable {
     private final int port;
     private final int http2Port;
     private ChildProcess process;
+    private long statusRequests;
 
     /** Starts it. {@code folder} exists and is its alone. */
     Nginx(String name, Path folder) throws IOException {
@@ -74,8 +79,8 @@ final class Nginx implements AutoCloseable {
     /** Starts it with further {@code locations} in its HTTP/1.1 server. */
     Nginx(String name, Path folder, String locations) throws IOException {
         this.folder = folder;
-        this.port = freePort();
-        this.http2Port = freePort();
+        this.port = FreePorts.next();
+        this.http2Port = FreePorts.next();
         Files.createDirectories(folder.resolve("html"));
         Files.createDirectories(folder.resolve("store"));
         Files.writeString(
@@ -87,12 +92,6 @@ final class Nginx implements AutoCloseable {
                         .replace("LOCATIONS", locations)
                         .replace("USER", System.getProperty("user.name").equals("root") ? "user root;" : ""));
         start();
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     void start() throws IOException {
@@ -129,6 +128,18 @@ final class Nginx implements AutoCloseable {
         long before = process.count("gracefully shutting down");
         process.signal("HUP");
         process.awaitCount("gracefully shutting down", before + 1);
+    }
+
+    /** The number of requests that it has received, without those of this method. */
+    long requests() {
+        try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
+            String status = client.exchange("GET /stub-status HTTP/1.1\r\nHost: a\r\n\r\n")
+                    .text();
+            String totals = status.lines().toList().get(2).strip();
+            return Long.parseLong(totals.substring(totals.lastIndexOf(' ') + 1)) - ++statusRequests;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Ends it at once, whatever it is at. */

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** nginx as a backend over HTTP/2, which ends its connections for reasons of its own while others are under way there. */
 @Tag("lab")
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(CleanState.class)
 final class NginxHttp2BackendIT {
     private static final int CLIENTS = 16;
-    private static final int REQUESTS = 300;
+    private static final int REQUESTS = 150;
     private static final int SLOW_BYTES = 150_000;
 
     @AutoClose

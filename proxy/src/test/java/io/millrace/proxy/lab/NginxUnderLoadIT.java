@@ -17,9 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two zones of nginx that close connections, reload, die and come back while requests flow; no client notices. */
 @Tag("lab")
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class NginxUnderLoadIT {
     @TempDir
     private static Path folder;
@@ -43,8 +42,8 @@ final class NginxUnderLoadIT {
         node = LabNode.zoned(
                 primary.address(),
                 backup.address(),
-                "health-check: { type: tcp, interval: 500ms, timeout: 300ms, fall: 2, fast-interval: 200ms }",
-                "failover: { hold-down: 500ms, ramp-step: 50%, ramp-interval: 500ms, slow-start: 1s }");
+                "health-check: { type: tcp, interval: 500ms, timeout: 20s, fall: 2, fast-interval: 200ms }",
+                "failover: { hold-down: 500ms, ramp-step: 50%, ramp-interval: 200ms, slow-start: 500ms }");
     }
 
     private static SteadyLoad gets(String path) {
@@ -54,7 +53,7 @@ final class NginxUnderLoadIT {
     @Test
     void noRequestFailsWhenNginxClosesConnectionsAfterSevenRequests() {
         try (SteadyLoad load = gets("/few/text")) {
-            load.awaitAnswers(3_000);
+            load.awaitAnswers(1_500);
             assertThat(load.endAndFailures()).isEmpty();
         }
     }
@@ -63,7 +62,7 @@ final class NginxUnderLoadIT {
     void noRequestWithABodyFailsWhenNginxClosesConnectionsAfterSevenRequests() {
         String post = "POST /few-posts HTTP/1.1\r\nHost: lab.example\r\nContent-Length: 5\r\n\r\nhello";
         try (SteadyLoad load = new SteadyLoad(node.web(), post, 204)) {
-            load.awaitAnswers(3_000);
+            load.awaitAnswers(1_500);
             assertThat(load.endAndFailures()).isEmpty();
         }
     }

@@ -67,6 +67,7 @@ class NoSourceAddressIT {
                 "sh",
                 java,
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Dmillrace.test.transport=" + transport,
                 "-cp",
                 System.getProperty("java.class.path"),

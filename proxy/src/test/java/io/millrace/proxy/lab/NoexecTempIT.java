@@ -65,6 +65,7 @@ class NoexecTempIT {
         Path file = Files.writeString(directory.resolve("millrace.yaml"), CONFIG.formatted(pem.chain(), pem.key()));
         Path temp = Files.createDirectory(directory.resolve("temp"));
         List<String> options = List.of(
+                "-XX:TieredStopAtLevel=1",
                 "-Djava.io.tmpdir=" + temp,
                 "-Dmillrace.traffic-first.after-seconds=0",
                 "-Dmillrace.rehearsal.exchanges=0",

@@ -3,9 +3,8 @@ package io.millrace.proxy.lab;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.demo.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -32,9 +31,7 @@ final class Postgresql implements AutoCloseable {
                     home, home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
         }
         data = home.resolve("data");
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.next();
     }
 
     static Postgresql primary(Path parent) throws IOException {

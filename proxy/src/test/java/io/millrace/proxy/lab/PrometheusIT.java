@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.admin.AdminNode;
-import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Setup;
 import java.io.IOException;
@@ -50,7 +49,9 @@ class PrometheusIT {
                 prometheus.awaitLine(said -> said.contains("ready to receive web requests"));
 
                 String limit = api + "query?query=millrace_connections_limit";
-                Await.until("the first scrape", () -> !ask(limit).at("/result").isEmpty());
+                Poll.until(
+                        () -> "the first scrape",
+                        () -> !ask(limit).at("/result").isEmpty());
                 JsonNode found = ask(limit).at("/result/0");
                 assertThat(found.at("/metric/instance").asText()).isEqualTo(here);
                 assertThat(found.at("/value/1").asInt())
@@ -58,7 +59,7 @@ class PrometheusIT {
                                 node.json("/status").at("/node/connectionLimit").asInt());
                 JsonNode rules = ask(api + "rules").at("/groups/0/rules");
                 assertThat(rules).hasSizeGreaterThan(10);
-                Await.until("all rules were tried", () -> rulesAreWell(api));
+                Poll.until(() -> "all rules were tried", () -> rulesAreWell(api));
             }
         }
     }

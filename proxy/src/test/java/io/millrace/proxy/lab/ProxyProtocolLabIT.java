@@ -115,8 +115,8 @@ final class ProxyProtocolLabIT {
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2"})
     void haproxyUnderstandsWhatMillraceSends(String version) throws Exception {
-        String pool =
-                "proxy-protocol: " + version + "\n    health-check: { type: http, path: /, interval: 100ms, rise: 1 }";
+        String pool = "proxy-protocol: " + version
+                + "\n    health-check: { type: http, path: /, interval: 100ms, timeout: 20s, rise: 1 }";
         try (Haproxy haproxy = new Haproxy(folder.resolve("receiver.cfg"), RECEIVER);
                 LabNode http = LabNode.start(node("http", "", pool, haproxy.address()));
                 LabNode tcp = LabNode.start(node("tcp", "", pool, haproxy.address()))) {

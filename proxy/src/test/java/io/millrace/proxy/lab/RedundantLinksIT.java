@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** A node and a data center in two network namespaces, joined by two lines and a slower path, as in docs/LINKS.md. */
 @Tag("lab")
-@Tag("timing")
 @Timeout(180)
 class RedundantLinksIT {
 
@@ -72,26 +72,28 @@ class RedundantLinksIT {
     /* Pool fresh opens a connection for each request, and pool pooled keeps its connections. Pool pinged gets no traffic. */
     private static final String SETUP = """
             links:
-              - { name: line-1, source: [ 10.9.1.2 ], bandwidth: 100Mbit, hold-down: 2s }
-              - { name: line-2, source: [ 10.9.2.2 ], bandwidth: 100Mbit, hold-down: 2s }
+              - { name: line-1, source: [ 10.9.1.2 ], bandwidth: 100Mbit, hold-down: 1s }
+              - { name: line-2, source: [ 10.9.2.2 ], bandwidth: 100Mbit, hold-down: 1s }
               - name: vpn
                 interface: tun0
                 bandwidth: 10Mbit
-                hold-down: 2s
-                health-check: { type: icmp, address: 10.9.3.1, timeout: 1s }
+                hold-down: 1s
+                health-check: { type: icmp, address: 10.9.3.1, timeout: 3s }
             listeners:
               - { name: fresh, bind: 127.0.0.1:0, protocol: http, pool: fresh }
               - { name: pooled, bind: 127.0.0.1:0, protocol: http, pool: pooled }
             pools:
               - name: fresh
                 idle-connections: { max: 0 }
-                health-check: { type: tcp, interval: 100ms }
+                timeouts: { connect: 5s }
+                health-check: { type: tcp, interval: 100ms, timeout: 3s }
                 zones: [ { name: dc, via: %1$s, endpoints: [ 172.16.0.5:8080, 172.16.0.6:8080 ] } ]
               - name: pooled
-                health-check: { type: http, interval: 100ms }
+                timeouts: { connect: 5s }
+                health-check: { type: http, interval: 100ms, timeout: 3s }
                 zones: [ { name: dc, via: %1$s, endpoints: [ 172.16.0.5:8080, 172.16.0.6:8080 ] } ]
               - name: pinged
-                health-check: { type: icmp, interval: 100ms }
+                health-check: { type: icmp, interval: 100ms, timeout: 3s }
                 zones: [ { name: dc, via: %1$s, endpoints: [ 172.16.0.5:8080 ] } ]
             """.formatted("{ primary: [ line-1, line-2 ], backup: [ vpn ] }");
 
@@ -138,7 +140,7 @@ class RedundantLinksIT {
                 exchange.getResponseBody().write(body);
                 exchange.close();
             });
-            server.setExecutor(task -> new Thread(task).start());
+            server.setExecutor(Executors.newCachedThreadPool());
             server.start();
             System.out.println("listening");
             ProcessHandle.current().parent().orElseThrow().onExit().join();
@@ -150,6 +152,7 @@ class RedundantLinksIT {
     static final class Site {
         private static final Duration PATIENCE = Duration.ofSeconds(30);
         private static final int CLIENTS_PER_POOL = 8;
+        private static final int REQUESTS_AFTER_THE_DROP = 200;
 
         private final TestNode node;
         private final String dataCenter;
@@ -185,13 +188,11 @@ class RedundantLinksIT {
             }
             clients.forEach(Thread::start);
             awaitSources(LINE_1, LINE_2);
-            Await.until(PATIENCE, () -> "warm-up", () -> responses.get() > 1000);
+            Await.until(PATIENCE, () -> "warm-up", () -> responses.get() > 300);
             awaitLinks(LinkStatus.State.UP, LinkStatus.State.UP, LinkStatus.State.UP);
 
             nft("add rule inet lab in iifname eth1 drop");
-            long movedMillis = millisUntilLastConnect(node.node().links().named("line-1"));
-            System.out.println("links: the last connect over the dropped line came after " + movedMillis + " ms");
-            assertThat(movedMillis).isLessThan(500);
+            requireConnectsToLeave(node.node().links().named("line-1"));
             awaitSources(LINE_2);
 
             nft("add rule inet lab in iifname eth2 drop");
@@ -229,20 +230,21 @@ class RedundantLinksIT {
                 } catch (IOException e) {
                     failures.add(listener + ": " + e);
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(30));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(60));
             }
         }
 
         /*
          * A client whose request is on the dropped line sends nothing more for a while, so this also sends requests
-         * that nobody waits for.
+         * that nobody waits for. Half of them would try the dropped line if it kept its share until its checks time out.
          */
-        private long millisUntilLastConnect(Link link) throws IOException {
+        private void requireConnectsToLeave(Link link) throws IOException {
             long droppedNanos = System.nanoTime();
             long lastNanos = droppedNanos;
-            long connects = link.connects().sum();
+            long connectsBefore = link.connects().sum();
+            long connects = connectsBefore;
             List<RawClient> unanswered = new ArrayList<>();
-            while (System.nanoTime() - droppedNanos < TimeUnit.SECONDS.toNanos(2)) {
+            for (int i = 0; i < REQUESTS_AFTER_THE_DROP; i++) {
                 unanswered.add(RawClient.connect(node.address("fresh")).send("GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
                 if (link.connects().sum() > connects) {
@@ -255,7 +257,12 @@ class RedundantLinksIT {
                     assertThat(client.response().status()).isEqualTo(200);
                 }
             }
-            return TimeUnit.NANOSECONDS.toMillis(lastNanos - droppedNanos);
+            System.out.printf(
+                    "links: %d connects over the dropped line, the last after %d ms%n",
+                    connects - connectsBefore, TimeUnit.NANOSECONDS.toMillis(lastNanos - droppedNanos));
+            assertThat(connects - connectsBefore)
+                    .as("connects over the dropped line")
+                    .isLessThan(REQUESTS_AFTER_THE_DROP / 2);
         }
 
         /** Waits until a hundred responses in a row have come over exactly these links. */

@@ -24,11 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @Timeout(120)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class ReloadUnderWrkIT {
     private static final int RELOADS = 20;
-    private static final int RELOAD_EVERY_MILLIS = 200;
-    private static final int WRK_SECONDS = 8;
+    private static final int REQUESTS_BETWEEN_RELOADS = 100;
+
+    /** Only a bound: the test interrupts wrk after the last reload. */
+    private static final int WRK_SECONDS = 120;
+
     private static final Pattern REQUESTS = Pattern.compile("(\\d+) requests in");
 
     @TempDir
@@ -58,14 +60,16 @@ final class ReloadUnderWrkIT {
     @Test
     void noRequestAndNoConnectionIsLostInTwentyReloads() throws Exception {
         String[] command = {
-            Programs.wrk(), "-t1", "-c16", "-d" + WRK_SECONDS + "s", "--timeout", "5s", millrace.url("/text")
+            Programs.wrk(), "-t1", "-c16", "-d" + WRK_SECONDS + "s", "--timeout", "20s", millrace.url("/text")
         };
         try (ChildProcess wrk = new ChildProcess(Map.of(), command)) {
             for (int i = 0; i < RELOADS; i++) {
-                SoakClient.pause(RELOAD_EVERY_MILLIS);
+                awaitRequests();
                 millrace.reload(variant(i));
             }
+            awaitRequests();
             assertThat(wrk.alive()).as("wrk still runs after the last reload").isTrue();
+            wrk.signal("INT");
             assertThat(wrk.awaitExit()).isZero();
             String report = String.join("\n", wrk.lines());
             System.out.println(report);
@@ -74,6 +78,11 @@ final class ReloadUnderWrkIT {
             assertThat(Integer.parseInt(requests.group(1))).isGreaterThan(1_000);
             assertThat(report).doesNotContain("Socket errors").doesNotContain("Non-2xx");
         }
+    }
+
+    private void awaitRequests() {
+        long wanted = first.requests() + second.requests() + REQUESTS_BETWEEN_RELOADS;
+        Poll.until(() -> "requests of wrk", () -> first.requests() + second.requests() >= wanted);
     }
 
     /** Endpoints, a route and a listener come and go; the listener under load stays. */

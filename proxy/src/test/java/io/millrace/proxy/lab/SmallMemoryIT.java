@@ -30,9 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real program with 512 MB of RAM and default limits, under every kind of stalled peer at full size. */
-@Tag("lab")
+@Tag("soak")
 @Timeout(400)
-@Tag("timing")
 final class SmallMemoryIT {
     private static final long RAM_BYTES = 512_000_000;
     private static final String REQUEST = "GET /ok HTTP/1.1\r\nHost: healthy\r\n\r\n";

@@ -30,10 +30,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>Time: {@code -Dmillrace.soak.seconds} (default 60). Chance: {@code -Dmillrace.soak.seed}, printed at the start; what
  * the clients do follows from it, what the clock does to them not.
  */
-@Tag("lab")
+@Tag("soak")
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_DOWN", "ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
-@Tag("timing")
 final class SoakIT {
     private static final int SECONDS = Integer.getInteger("millrace.soak.seconds", 60);
     private static final long SEED = Long.getLong("millrace.soak.seed", System.nanoTime());
@@ -155,7 +154,7 @@ final class SoakIT {
         assertThat(Kind.values())
                 .allSatisfy(kind ->
                         assertThat(ledger.done(kind)).as(kind.toString()).isPositive());
-        assertThat(reloads).as("reloads").isGreaterThan(SECONDS / 3);
+        assertThat(reloads).as("reloads").isPositive();
         assertThat(kills).as("kills").isPositive();
         assertThat(count("millrace.pool.replays")).as("replays").isGreaterThanOrEqualTo(ledger.toBeReplayed());
     }

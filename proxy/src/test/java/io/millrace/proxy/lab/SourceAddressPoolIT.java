@@ -43,6 +43,7 @@ class SourceAddressPoolIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "-Dmillrace.test.transport=" + TestTransport.name(),
                 "-cp",

@@ -5,6 +5,7 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -21,6 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SteadyLoad implements AutoCloseable {
     private static final int CLIENTS = 3;
     private static final int JOIN_MILLIS = 20_000;
+    private static final int PAUSE_MILLIS = 1;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final InetSocketAddress target;
     private final String request;
@@ -52,6 +55,7 @@ final class SteadyLoad implements AutoCloseable {
                 }
                 servedBy = response.fields().one("x-served-by");
                 answers.incrementAndGet();
+                SoakClient.pause(PAUSE_MILLIS);
             }
         } catch (IOException | AssertionError e) {
             failures.add(e.toString());
@@ -62,11 +66,13 @@ final class SteadyLoad implements AutoCloseable {
     void awaitAnswers(int more) {
         long goal = answers.get() + more;
         Await.until(
-                "answer " + goal + ", failed so far: " + failures, () -> answers.get() >= goal || !failures.isEmpty());
+                PATIENCE,
+                () -> "answer " + goal + ", failed so far: " + failures,
+                () -> answers.get() >= goal || !failures.isEmpty());
     }
 
     void awaitServedBy(String name) {
-        Await.until("answers of " + name + ", failed so far: " + failures, () -> servedBy.equals(name));
+        Await.until(PATIENCE, () -> "answers of " + name + ", failed so far: " + failures, () -> servedBy.equals(name));
     }
 
     /** Ends the load; returns what went wrong, at most one failure for each client, which ended with it. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tarball, unpacked into a path with spaces. */
-@Tag("lab")
+@Tag("packages")
 final class TarballIT {
     @TempDir
     private static Path directory;
@@ -42,7 +42,7 @@ final class TarballIT {
                 .through(directory.toString())
                 .through("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
                 .through("env", "-i", "--chdir=/", "PATH=/usr/bin:/bin", "NOTIFY_SOCKET=" + notifySocket);
-        int port = FreePorts.forDemo().http();
+        int port = FreePorts.next();
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
                 NotifySocket readiness = new NotifySocket(notifySocket)) {
             Path file = Files.writeString(home.resolve("my file.yaml"), Packages.configuration(port, backend));

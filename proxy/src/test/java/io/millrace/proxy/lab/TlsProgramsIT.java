@@ -169,6 +169,7 @@ final class TlsProgramsIT {
     }
 
     @Test
+    @Tag("conformance")
     void sslscanFindsTheProfilesAndNothingWeak() throws Exception {
         String intermediate = sslscan("web");
         assertThat(states(intermediate))

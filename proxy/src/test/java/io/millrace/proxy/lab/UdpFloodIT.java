@@ -22,10 +22,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A flood of datagrams whose senders are forged, many times more than there may be flows. */
-@Tag("lab")
-@Timeout(60)
+@Tag("soak")
+@Timeout(180)
 @ExtendWith(CleanState.class)
-@Tag("timing")
 final class UdpFloodIT {
     private static final int FORGED = 50_000;
     private static final int SERVED = 100;
@@ -50,7 +49,8 @@ final class UdpFloodIT {
         backend = UdpBackend.tellingPorts();
         millrace = TestNode.start(
                 "listeners: [ { name: dns, bind: \"127.0.0.1:0\", protocol: udp, pool: app, udp: { max-flows: "
-                        + MAX_FLOWS + " } } ]\npools: [ { name: app, zones: [ { name: z, endpoints: [ "
+                        + MAX_FLOWS
+                        + ", idle-timeout: 10m } } ]\npools: [ { name: app, zones: [ { name: z, endpoints: [ "
                         + backend.endpoint()
                         + " ] } ] } ]\n");
         InetSocketAddress server = millrace.address("dns");
@@ -63,14 +63,16 @@ final class UdpFloodIT {
         }
         double openedBefore = opened();
         int descriptors = OpenDescriptors.count();
-        for (int i = 0; i < FORGED; i++) {
+        // The kernel drops what a busy node does not read in time, so the flood lasts until enough has arrived.
+        for (int i = 0; i < FORGED || opened() - openedBefore <= MAX_FLOWS * 10; i++) {
+            assertThat(i).as("forged datagrams").isLessThan(10 * FORGED);
             forge(i, server);
             if (i % 1000 == 0) {
                 assertThat(millrace.meter("millrace.udp.flows.open")).isLessThanOrEqualTo(MAX_FLOWS + 1);
                 assertThat(OpenDescriptors.count()).isLessThan(descriptors + MAX_FLOWS + SLACK);
             }
         }
-        assertThat(opened() - openedBefore).isGreaterThan(MAX_FLOWS * 10);
+
         for (int i = 0; i < SERVED; i++) {
             assertThat(served.get(i).askAgainAndAgain("second")).isEqualTo(flows.get(i));
             served.get(i).close();

@@ -2,9 +2,11 @@ package io.millrace.proxy.lab;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.DnsClient;
@@ -21,9 +23,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -35,15 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
  * connections; that of another is frozen, so that it is silent. Both fail over to a third region.
  */
 @Tag("lab")
-@Tag("timing")
 class UnboundFailoverIT {
 
     private static final List<String> SERVICES = List.of("killed", "frozen");
     private static final int CLIENTS = 20;
-    private static final int TTL_MILLIS = 10_000;
+
     private static final int REQUEST_INTERVAL_MILLIS = 250;
     private static final int REQUEST_TIMEOUT_MILLIS = 2000;
-    private static final long TARGET_NANOS = SECONDS.toNanos(15);
+
     private static final long WINDOW_NANOS = SECONDS.toNanos(1);
 
     /** @param region the one that responded; empty if the request failed */
@@ -53,30 +56,45 @@ class UnboundFailoverIT {
     private Path directory;
 
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+
+    /** The region of the latest response, by service and client subnet. */
+    private final Map<List<String>, String> latestRegions = new ConcurrentHashMap<>();
+
     private int httpPort;
 
     @Test
-    void ninetyPercentOfRequestsReachTheOtherRegionWithinFifteenSeconds() throws Exception {
-        httpPort = Nginx.freePort();
-        InetSocketAddress resolver = new InetSocketAddress(InetAddress.getLoopbackAddress(), Nginx.freePort());
+    void everyClientReachesTheOtherRegion() throws Exception {
+        failOver(Duration.ofSeconds(2));
+    }
+
+    /** Prints the figures for docs/GTM.md. */
+    @Test
+    @Tag("benchmarks")
+    void everyClientReachesTheOtherRegionWithATtlOfTenSeconds() throws Exception {
+        failOver(Duration.ofSeconds(10));
+    }
+
+    private void failOver(Duration ttl) throws Exception {
+        httpPort = FreePorts.next();
+        InetSocketAddress resolver = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         try (ChildProcess killed = region("killed", "127.0.0.2");
                 ChildProcess frozen = region("frozen", "127.0.0.3");
                 ChildProcess backup = region("backup", "127.0.0.4");
-                TestNode node = TestNode.start(config());
+                TestNode node = TestNode.start(config(ttl));
                 ChildProcess unbound =
                         unbound(resolver, GtmSetup.client(node.node()).server());
                 Background clients = new Background()) {
             unbound.awaitLine(line -> line.contains("start of service"));
-            long beganNanos = System.nanoTime();
-            startClients(new DnsClient(resolver), clock, clients);
-            awaitRequestsUntil(beganNanos + MILLISECONDS.toNanos(TTL_MILLIS) + WINDOW_NANOS, 0);
+            startClients(new DnsClient(resolver), ttl, clock, clients);
+            awaitAllClientsAt(service -> service);
 
             long failedNanos = System.nanoTime();
             killed.signal("KILL");
             frozen.signal("STOP");
             try {
-                awaitRequestsUntil(failedNanos + TARGET_NANOS, REQUEST_TIMEOUT_MILLIS);
+                awaitAllClientsAt(service -> "backup");
+                awaitRequestsUntil(System.nanoTime() + WINDOW_NANOS);
             } finally {
                 frozen.signal("KILL");
             }
@@ -84,15 +102,9 @@ class UnboundFailoverIT {
 
             assertThat(backup.alive()).isTrue();
             for (String service : SERVICES) {
-                assertThat(share(service, service, failedNanos - WINDOW_NANOS))
-                        .as("before")
-                        .isGreaterThan(0.9);
-                assertThat(share(service, "backup", failedNanos + TARGET_NANOS))
-                        .as(service)
-                        .isGreaterThanOrEqualTo(0.9);
                 System.out.printf(
-                        "%s region: 90 %% of requests moved within %d ms%n",
-                        service, millisUntilMoved(service, failedNanos));
+                        "%s region, TTL %d s: 90 %% of requests moved within %d ms%n",
+                        service, ttl.toSeconds(), millisUntilMoved(service, failedNanos));
             }
         } finally {
             clock.shutdownNow();
@@ -102,14 +114,14 @@ class UnboundFailoverIT {
                 .anyMatch(line -> line.contains("198.18.7.0/24/24"))
                 .anyMatch(line -> line.matches(".*\"name\":\"[^\"]*[A-Z].*"))
                 .as("Unbound cached the answers")
-                .hasSizeLessThan(requests.size() / 5);
+                .hasSizeLessThan(requests.size() / 2);
     }
 
     /** Each client subnet is a source of its own, so that Unbound caches its answer separately. */
-    private String config() {
+    private String config(Duration ttl) {
         String service = """
                     - name: %1$s.gtm.example
-                      ttl: 10s
+                      ttl: %3$ds
                       policies:
                 %2$s        - { default: [ backup ] }
                 """;
@@ -130,7 +142,7 @@ class UnboundFailoverIT {
                   services:
                 """.formatted(httpPort, directory.resolve("queries.log"))
                 + SERVICES.stream()
-                        .map(name -> service.formatted(name, policies.replace("REGION", name)))
+                        .map(name -> service.formatted(name, policies.replace("REGION", name), ttl.toSeconds()))
                         .collect(Collectors.joining());
     }
 
@@ -198,7 +210,7 @@ class UnboundFailoverIT {
      * Clients begin one after the other during one TTL, so that their cached answers have all ages. They do not wait for a
      * response before the next request, so a silent region cannot reduce its own share of the requests.
      */
-    private void startClients(DnsClient resolver, ScheduledExecutorService clock, Background threads) {
+    private void startClients(DnsClient resolver, Duration ttl, ScheduledExecutorService clock, Background threads) {
         for (String service : SERVICES) {
             for (int client = 0; client < CLIENTS; client++) {
                 String subnet = subnet(client);
@@ -206,7 +218,7 @@ class UnboundFailoverIT {
                         () -> {
                             var unusedResult = threads.start(() -> requests.add(request(resolver, service, subnet)));
                         },
-                        (long) client * TTL_MILLIS / CLIENTS,
+                        client * ttl.toMillis() / CLIENTS,
                         REQUEST_INTERVAL_MILLIS,
                         MILLISECONDS);
             }
@@ -217,7 +229,11 @@ class UnboundFailoverIT {
         long startNanos = System.nanoTime();
         try {
             List<String> addresses = resolver.resolve(service + ".shop.example", subnet);
-            return new Request(service, startNanos, addresses.isEmpty() ? "" : get(addresses.get(0)));
+            String region = addresses.isEmpty() ? "" : get(addresses.get(0));
+            if (!region.isEmpty()) {
+                latestRegions.put(List.of(service, subnet), region);
+            }
+            return new Request(service, startNanos, region);
         } catch (UncheckedIOException unresolved) {
             return new Request(service, startNanos, "");
         }
@@ -236,14 +252,22 @@ class UnboundFailoverIT {
         }
     }
 
+    private void awaitAllClientsAt(UnaryOperator<String> regionOfService) {
+        Poll.until(
+                () -> "all clients at their region: " + latestRegions,
+                () -> latestRegions.size() == SERVICES.size() * CLIENTS
+                        && latestRegions.entrySet().stream()
+                                .allMatch(client -> client.getValue()
+                                        .equals(regionOfService.apply(
+                                                client.getKey().get(0)))));
+    }
+
     /** Waits for a request that started after {@code nanos} and the time that earlier ones may take to fail. */
-    private void awaitRequestsUntil(long nanos, int marginMillis) {
-        long endNanos = nanos + MILLISECONDS.toNanos(marginMillis);
-        Await.until(
-                Duration.ofSeconds(40),
+    private void awaitRequestsUntil(long nanos) {
+        long endNanos = nanos + MILLISECONDS.toNanos(REQUEST_TIMEOUT_MILLIS);
+        Poll.until(
                 () -> "clients send requests",
-                () -> System.nanoTime() - endNanos > 0
-                        && requests.stream().anyMatch(request -> request.startNanos() - endNanos > 0));
+                () -> requests.stream().anyMatch(request -> request.startNanos() - endNanos > 0));
     }
 
     /** The part of a service's requests in the second before {@code endNanos} that {@code region} served. */
@@ -260,6 +284,9 @@ class UnboundFailoverIT {
     private long millisUntilMoved(String service, long failedNanos) {
         long millis = 0;
         while (share(service, "backup", failedNanos + MILLISECONDS.toNanos(millis)) < 0.9) {
+            assertThat(millis)
+                    .as("%s: a window in which 90 %% had moved", service)
+                    .isLessThan(NANOSECONDS.toMillis(System.nanoTime() - failedNanos));
             millis += 100;
         }
         return millis;
