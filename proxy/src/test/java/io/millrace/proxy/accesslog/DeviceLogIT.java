@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -55,6 +56,7 @@ class DeviceLogIT {
     }
 
     @Test
+    @Tag("lab")
     void devStdoutWritesToStandardOutput() throws Exception {
         try (ChildNode node = ChildNode.start(1024, loggingTo(Path.of("/dev/stdout")));
                 RawClient client = RawClient.connect(node.web())) {

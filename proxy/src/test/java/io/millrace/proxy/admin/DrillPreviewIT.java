@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExpectedLog({"drill", "FAILOVER", "POOL_EMPTY", "PANIC_ENTERED", "transitions"})
 final class DrillPreviewIT {
 
-    private static final int CASES = 40;
     private static final int ADDRESS_POOLS = 4;
 
     private final Random random = new Random(25);
@@ -36,8 +35,18 @@ final class DrillPreviewIT {
 
     @Test
     void aRunDoesWhatItsPreviewShows(@TempDir Path directory) throws Exception {
+        checkRandomCases(directory, 12);
+    }
+
+    @Test
+    @Tag("soak")
+    void aRunDoesWhatItsPreviewShowsInManyCases(@TempDir Path directory) throws Exception {
+        checkRandomCases(directory, 40);
+    }
+
+    private void checkRandomCases(Path directory, int cases) throws Exception {
         try (AdminNode node = AdminNode.start(directory, configuration(0))) {
-            for (int round = 1; round <= CASES; round++) {
+            for (int round = 1; round <= cases; round++) {
                 String configuration = configuration(round);
                 node.edit(configuration);
                 node.change("/reload", "{}");

@@ -3,6 +3,7 @@ package io.millrace.proxy.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.DoubleSummaryStatistics;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,12 +17,17 @@ class SmoothSharesTest {
         double share = random.nextDouble();
         SmoothShares shares = new SmoothShares(random.nextLong());
         int below = 0;
+        DoubleSummaryStatistics places = new DoubleSummaryStatistics();
+        double largestError = 0;
         for (int step = 1; step <= 100_000; step++) {
             double place = shares.next();
-            assertThat(place).isGreaterThanOrEqualTo(0).isLessThan(1);
+            places.accept(place);
             below += place < share ? 1 : 0;
-            assertThat((double) below).as("seed %d, step %d", seed, step).isCloseTo(step * share, within(5.0));
+            largestError = Math.max(largestError, Math.abs(below - step * share));
         }
+        assertThat(places.getMin()).isGreaterThanOrEqualTo(0);
+        assertThat(places.getMax()).isLessThan(1);
+        assertThat(largestError).as("seed %d", seed).isLessThanOrEqualTo(5);
     }
 
     @ParameterizedTest

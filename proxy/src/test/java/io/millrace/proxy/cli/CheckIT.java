@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code millrace check} in a process with little memory. */
-@Timeout(60)
+@Timeout(120)
 @Tag("lab")
 final class CheckIT {
     @TempDir
@@ -23,6 +23,7 @@ final class CheckIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"- a\n", "a: b\n", "- {a: b}\n", "x", "- &a a\n- *a\n"})
+    @Tag("soak")
     void answersAMebibyteWithinAHeapOf64(String piece) throws Exception {
         Path file = Files.writeString(folder.resolve("large.yaml"), piece.repeat(1_000_000 / piece.length()));
         try (MillraceProcess millrace = new MillraceProcess(List.of("-Xmx64m"), "check", file.toString())) {

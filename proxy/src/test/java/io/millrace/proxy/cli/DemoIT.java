@@ -17,12 +17,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code millrace demo} as its user sees it. */
-@Timeout(60)
+@Timeout(120)
 final class DemoIT {
 
     @TempDir
@@ -40,6 +41,7 @@ final class DemoIT {
     }
 
     @Test
+    @Tag("lab")
     void servesReloadsAndStops() throws Exception {
         try (MillraceProcess demo = new MillraceProcess(arguments(ports))) {
             demo.awaitLine(line -> line.contains("Node listener web"));

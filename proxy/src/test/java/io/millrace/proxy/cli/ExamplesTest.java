@@ -30,6 +30,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ final class ExamplesTest {
     }
 
     @Test
+    @Tag("lab")
     void areFineBesideTheFilesThatTheirScriptMakes() throws Exception {
         assumeThat(Path.of("/usr/bin/openssl")).exists();
         Path script = copied(Path.of("..", "examples", "make-certificates"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program with 10,000 services and 100,000 source blocks, each in a policy of its own, in 256 MB of heap. */
-@Tag("lab")
+@Tag("soak")
 final class GtmScaleIT {
     private static final Duration BOUND = Duration.ofMinutes(2);
     private static final String STARTED = "traffic manager on 127.0.0.1:";

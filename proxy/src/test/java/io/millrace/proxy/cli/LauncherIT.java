@@ -186,6 +186,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void buildsOnFirstUseAndSaysSo() throws Exception {
         maven("mkdir -p \"$TREE/proxy/target\"; touch \"$TREE/proxy/target/millrace-proxy.jar\"");
         Run first = run(launcher, "version");
@@ -200,6 +201,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void buildsOnceForManyFirstUses() throws Exception {
         maven("mkdir -p \"$TREE/proxy/target\"; sleep 0.3; touch \"$TREE/proxy/target/millrace-proxy.jar\"");
         List<Process> processes = new ArrayList<>();
@@ -214,6 +216,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void saysWhenTheBuildFailsAndTriesAgainNextTime() throws Exception {
         maven("mkdir -p \"$TREE/proxy/target\"; touch \"$TREE/proxy/target/millrace-proxy.jar\"; exit 1");
         Run failed = run(launcher, "version");
@@ -226,6 +229,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void startsWithTheArchiveOfClassesThatItHasMade() throws Exception {
         build();
         assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
@@ -241,6 +245,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void givesAnOlderJavaTheArchiveItUnderstands() throws Exception {
         build();
         environment.put("MILLRACE_JAVA", jdk("seventeen", "17.0.1").toString());
@@ -249,6 +254,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void givesANodeOfAClusterAnArchiveOfItsOwnAndEitherKindTheOtherOneUntilThen() throws Exception {
         build();
         Path file = Files.writeString(folder.resolve("a node.yaml"), "node: { name: a }\ncluster:\n  bind: x\n");
@@ -269,6 +275,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void passesOverAnArchiveThatIsDamagedOrOlderThanTheBuild() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
@@ -294,6 +301,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void makesAnotherArchiveInPlaceOfTheOldOneForOtherLibrariesAndForAnotherJavaInTheSameFolder() throws Exception {
         build();
         Path library = Files.createDirectory(jar().resolveSibling("lib")).resolve("library.jar");
@@ -311,6 +319,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void startsWithoutAnArchiveWhereItCannotBeMadeAndSaysSoInOneLine() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
@@ -324,6 +333,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void makesOneArchiveForManyFirstStarts() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
@@ -342,6 +352,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void keepsTheArchivesOfTwoJavasApart() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
@@ -352,6 +363,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void keepsTheArchiveInTheCacheOfTheUserWhereTheTreeTakesNone() throws Exception {
         build();
         Files.createFile(jar().resolveSibling("archives"));
@@ -361,6 +373,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void startsWithoutAnArchiveWhereNonePossiblyIs() throws Exception {
         build();
         Files.createFile(jar().resolveSibling("archives"));
@@ -373,6 +386,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void leavesTheArchiveToWhoeverChoosesOneHimself() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
@@ -381,6 +395,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void refusesAnUnknownWishForTheArchive() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "no");
@@ -396,7 +411,7 @@ class LauncherIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("packages")
     void needsNeitherGnuToolsNorFlock() throws Exception {
         Path tools = Files.createDirectory(folder.resolve("tools"));
         for (String tool : "dirname env grep mkdir mv readlink rm sed sh tail true".split(" ", -1)) {
@@ -438,6 +453,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void buildsArchivesWithoutMachineCodeIntoTheGivenDirectory() throws Exception {
         install();
         Path directory = folder.resolve("my archives");
@@ -451,6 +467,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void archiveCommandFailsWhenItBuildsNothing() throws Exception {
         Path lib = install();
         environment.put("FAKE_ARCHIVE_EXIT", "1");
@@ -466,6 +483,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("packages")
     void aStartBuildsNoArchive() throws Exception {
         Path lib = install();
         assertThat(run(launcher, "run", "millrace.yaml").exit()).isZero();

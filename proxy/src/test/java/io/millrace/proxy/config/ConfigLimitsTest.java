@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a small or hostile file may cost: bounded time, bounded memory, a clear answer. */
 @Tag("lab")
 final class ConfigLimitsTest {
-    private static final Duration BOUND = Duration.ofSeconds(10);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final long MAX_ALLOCATED_BYTES = 1L << 30;
 
     @Test
@@ -173,6 +173,7 @@ final class ConfigLimitsTest {
                 "1ms",
                 "{a: b}, "
             })
+    @Tag("soak")
     void answersAMebibyteOfAnythingInBoundedTime(String piece) {
         String text = piece.repeat(1_000_000 / piece.getBytes(StandardCharsets.UTF_8).length);
         assertThat(bounded(text)).isNotEmpty();

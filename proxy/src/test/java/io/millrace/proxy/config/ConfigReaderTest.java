@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.alarm.Alarm;
@@ -33,8 +34,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -846,9 +845,15 @@ final class ConfigReaderTest {
                 .allSatisfy(route -> new Route<>(route.host(), route.path(), route.pool()));
     }
 
-    @RepeatedTest(500)
-    void neverThrowsWhateverIsDoneToAGoodFile(RepetitionInfo repetition) {
-        Random random = new Random(repetition.getCurrentRepetition());
+    @Test
+    void neverThrowsWhateverIsDoneToAGoodFile() {
+        for (int seed = 1; seed <= 500; seed++) {
+            Random random = new Random(seed);
+            assertThatCode(() -> readDamagedFile(random)).as("seed %d", seed).doesNotThrowAnyException();
+        }
+    }
+
+    private static void readDamagedFile(Random random) {
         StringBuilder text = new StringBuilder(SMALLEST);
         String pieces = "[]{}:,-&*!|>'\"%@`?#\t\n\0 \u0085\u2028\uD800a0.~=<";
         for (int edits = random.nextInt(8); edits >= 0; edits--) {

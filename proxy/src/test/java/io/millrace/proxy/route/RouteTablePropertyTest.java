@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,8 +21,15 @@ class RouteTablePropertyTest {
         "", "a", "b", "ab", ".", "..", "%61", "%2e", "%2F", "a%2fb", "...", ".a", "~"
     };
 
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {3, 4, 5, 6, 7, 8})
+    void agreesWithAPlainSearchForMoreSeeds(long seed) {
+        agreesWithAPlainSearch(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
     void agreesWithAPlainSearch(long seed) {
         Random random = new Random(seed);
         for (int table = 0; table < 200; table++) {

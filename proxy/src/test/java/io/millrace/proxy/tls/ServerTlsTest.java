@@ -52,6 +52,9 @@ class ServerTlsTest {
 
     private static final List<String> BOTH = TlsFolder.PROTOCOLS;
 
+    /** Shared, because generating an RSA key is slow. */
+    private static final X509Bundle RSA = Certificates.rsa("a.test");
+
     @TempDir
     private Path folder;
 
@@ -108,8 +111,7 @@ class ServerTlsTest {
     @Test
     void aClientWithoutEcdsaGetsTheRsaCertificate() throws Exception {
         X509Bundle ecdsa = Certificates.ecdsa("a.test");
-        X509Bundle rsa = Certificates.rsa("a.test");
-        ServerTls tls = load(config(null, home.write("ecdsa", ecdsa), home.write("rsa", rsa)));
+        ServerTls tls = load(config(null, home.write("ecdsa", ecdsa), home.write("rsa", RSA)));
 
         for (boolean takesEcdsa : new boolean[] {true, false}) {
             SslContext client = home.client(trusting());
@@ -117,7 +119,7 @@ class ServerTlsTest {
                     tls.newEngineOrNull(ByteBufAllocator.DEFAULT, "a.test", takesEcdsa ? EcCurve.ALL : Set.of());
             try (EnginePair pair =
                     new EnginePair(client.newEngine(ByteBufAllocator.DEFAULT, "a.test", 443), server).connected()) {
-                assertThat(shown(pair)).isEqualTo((takesEcdsa ? ecdsa : rsa).getCertificate());
+                assertThat(shown(pair)).isEqualTo((takesEcdsa ? ecdsa : RSA).getCertificate());
             }
         }
     }
@@ -130,8 +132,7 @@ class ServerTlsTest {
         X509Bundle ecdsa = Certificates.serverBuilder(Algorithm.ecp256, "a.test")
                 .keyPair(keys.generateKeyPair())
                 .buildIssuedBy(Certificates.authority());
-        X509Bundle rsa = Certificates.rsa("a.test");
-        ServerTls tls = load(config(null, home.write("ecdsa", ecdsa), home.write("rsa", rsa)));
+        ServerTls tls = load(config(null, home.write("ecdsa", ecdsa), home.write("rsa", RSA)));
         SslContext client = home.client(trusting());
 
         Set<EcCurve> taken = hello(client).ecdsa();
@@ -140,7 +141,7 @@ class ServerTlsTest {
                         client.newEngine(ByteBufAllocator.DEFAULT, "a.test", 443),
                         tls.newEngineOrNull(ByteBufAllocator.DEFAULT, "a.test", taken))
                 .connected()) {
-            assertThat(shown(pair)).isEqualTo(rsa.getCertificate());
+            assertThat(shown(pair)).isEqualTo(RSA.getCertificate());
         }
     }
 
@@ -456,8 +457,8 @@ class ServerTlsTest {
 
     @Test
     void curvesAndKeysOfOtherSizesWork() throws Exception {
-        for (Algorithm algorithm : List.of(Algorithm.ecp384, Algorithm.rsa2048)) {
-            X509Bundle bundle = Certificates.server(Certificates.authority(), algorithm, "a.test");
+        X509Bundle p384 = Certificates.server(Certificates.authority(), Algorithm.ecp384, "a.test");
+        for (X509Bundle bundle : List.of(p384, RSA)) {
             ServerTls tls = load(config(null, home.write("a", bundle)));
             try (EnginePair pair = pair(tls, home.client(trusting()), "a.test").connected()) {
                 assertThat(shown(pair)).isEqualTo(bundle.getCertificate());

@@ -9,8 +9,10 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sound, damaged and random heads, read by the fast parser at every split and by the plain one from the whole text, with one outcome. */
 class HeadFuzzTest {
@@ -21,12 +23,20 @@ class HeadFuzzTest {
         new HeadRules(1000, 100, 3, UnderscoreNames.REFUSE)
     };
 
-    static LongStream seeds() {
-        return LongStream.of(1, 2, 3, new Random().nextLong());
+    static LongStream moreSeeds() {
+        return LongStream.of(2, 3, 4, new Random().nextLong());
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("moreSeeds")
+    void bothParsersAgreeForMoreSeeds(long seed) {
+        requestsReadAsThePlainParserReadsThem(seed);
+        responsesReadAsThePlainParserReadsThem(seed);
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
+    @ValueSource(longs = 1)
     void requestsReadAsThePlainParserReadsThem(long seed) {
         for (HeadRules rules : RULES) {
             RequestHead head = new RequestHead(rules);
@@ -35,7 +45,7 @@ class HeadFuzzTest {
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
+    @ValueSource(longs = 1)
     void responsesReadAsThePlainParserReadsThem(long seed) {
         for (HeadRules rules : RULES) {
             ResponseHead head = new ResponseHead(rules);
