@@ -35,6 +35,7 @@ final class Work implements AutoCloseable {
 
     private final EventLoop loop;
     private final LongSupplier clock;
+    private final LongSupplier cpuClock;
     private final ThreadPoolExecutor thread;
     private final Lane orders;
     private final Lane questions;
@@ -42,8 +43,14 @@ final class Work implements AutoCloseable {
 
     /** @param clock tells the time in nanoseconds */
     Work(String threadName, EventLoop loop, LongSupplier clock) {
+        this(threadName, loop, clock, Work::processorNanos);
+    }
+
+    /** @param cpuClock returns the CPU time of the calling thread in nanoseconds */
+    Work(String threadName, EventLoop loop, LongSupplier clock, LongSupplier cpuClock) {
         this.loop = loop;
         this.clock = clock;
+        this.cpuClock = cpuClock;
         orders = new Lane(new Budget(PERCENT_FOR_ORDERS, clock.getAsLong()));
         questions = new Lane(new Budget(PERCENT_FOR_QUESTIONS, clock.getAsLong()));
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -91,9 +98,9 @@ final class Work implements AutoCloseable {
     }
 
     private void perform(Task task, Lane lane) {
-        long beforeNanos = processorNanos();
+        long beforeNanos = cpuClock.getAsLong();
         Answer answer = task.action().get();
-        long spentNanos = processorNanos() - beforeNanos;
+        long spentNanos = cpuClock.getAsLong() - beforeNanos;
         try {
             loop.execute(() -> finish(task, answer, lane, spentNanos));
         } catch (RejectedExecutionException ignored) {
@@ -103,9 +110,9 @@ final class Work implements AutoCloseable {
 
     /** Sending is paid for as well, since many may wait for one large answer. */
     private void finish(Task task, Answer answer, Lane lane, long spentNanos) {
-        long beforeNanos = processorNanos();
+        long beforeNanos = cpuClock.getAsLong();
         task.answer(answer);
-        long sendingNanos = processorNanos() - beforeNanos;
+        long sendingNanos = cpuClock.getAsLong() - beforeNanos;
         busy = false;
         long pauseNanos = lane.spend(spentNanos + sendingNanos, clock.getAsLong());
         if (pauseNanos > 0) {

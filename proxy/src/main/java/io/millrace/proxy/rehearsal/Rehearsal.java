@@ -31,6 +31,7 @@ public final class Rehearsal {
     private final boolean watching;
     private final int mostExchanges;
     private final long limitNanos;
+    private final int leastPatienceMillis;
 
     /**
      * A rehearsal to come.
@@ -41,10 +42,15 @@ public final class Rehearsal {
      * @param watching whether health checks are part of it, of a server that is not there
      */
     public Rehearsal(Transport transport, boolean watching, int mostExchanges, long limitNanos) {
+        this(transport, watching, mostExchanges, limitNanos, LEAST_PATIENCE_MILLIS);
+    }
+
+    Rehearsal(Transport transport, boolean watching, int mostExchanges, long limitNanos, int leastPatienceMillis) {
         this.transport = transport;
         this.watching = watching;
         this.mostExchanges = mostExchanges;
         this.limitNanos = limitNanos;
+        this.leastPatienceMillis = leastPatienceMillis;
     }
 
     /**
@@ -66,7 +72,7 @@ public final class Rehearsal {
     }
 
     private int patienceMillis() {
-        return Math.max(LEAST_PATIENCE_MILLIS, (int) TimeUnit.NANOSECONDS.toMillis(limitNanos));
+        return Math.max(leastPatienceMillis, (int) TimeUnit.NANOSECONDS.toMillis(limitNanos));
     }
 
     private Node start(int serverPort) throws IOException {

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.ReservedPort;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.io.Writer;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,12 +46,21 @@ class AdminDocIT {
 
     /** In place of what curl prints: what became of the request. */
     private static final String CURL = """
-            curl() { command curl -s -m 1 -o /dev/null -w '%{http_code} %{url_effective}\\n' "$@"; }
+            curl() {
+              if [[ $1 == -N ]]; then
+                # An event stream never ends: report its status line and stop curl.
+                read -r _ status _ < <(exec curl -s -m 30 -D - -o /dev/null "$@")
+                kill $!
+                echo "$status ${*: -1}"
+              else
+                command curl -s -m 30 -o /dev/null -w '%{http_code} %{url_effective}\\n' "$@"
+              fi
+            }
             """;
 
     /** Runs each line that comes, and repeats those that fail. */
     private static final String FAILING = """
-            curl() { command curl -sS --fail -m 5 "$@"; }
+            curl() { command curl -sS --fail -m 30 "$@"; }
             bin/millrace() { "$JAVA" -XX:TieredStopAtLevel=1 -cp "$CLASSES" io.millrace.proxy.cli.Main "$@" --address $node; }
             set -o pipefail
             while IFS= read -r command; do eval "$command" > /dev/null 2>&1 < /dev/null || echo "$command"; done
@@ -110,7 +118,7 @@ class AdminDocIT {
                 .results()
                 .map((MatchResult command) -> command.group(1).replace("\\|", "|"))
                 .toList();
-        String cluster = "cluster: { bind: 127.0.0.1:" + freePort() + ", peers: [ 127.0.0.1:9 ] }\n";
+        String cluster = "cluster: { bind: 127.0.0.1:" + ReservedPort.next() + ", peers: [ 127.0.0.1:9 ] }\n";
         try (AdminNode node = AdminNode.start(folder, NODE + cluster)) {
             String port = Integer.toString(node.admin().address().getPort());
             ProcessBuilder shell =
@@ -129,12 +137,6 @@ class AdminDocIT {
             assertThat(new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .as("only a pool that waits for its traffic can be told to take it back")
                     .isEqualTo("bin/millrace ctl failback web\n");
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }

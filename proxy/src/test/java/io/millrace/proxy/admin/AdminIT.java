@@ -3,18 +3,19 @@ package io.millrace.proxy.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,9 +64,7 @@ class AdminIT {
 
     @Test
     void tellsWhatAConsoleShows() throws Exception {
-        try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
-            client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-        }
+        sendRequestAndAwaitItsFigures();
         JsonNode status = node.json("/status");
         assertThat(status.at("/node/name").asText()).isEqualTo("test");
         assertThat(status.at("/listeners/0/exchanges").asInt()).isPositive();
@@ -77,11 +76,8 @@ class AdminIT {
     }
 
     @Test
-    @Tag("timing")
     void tellsPercentilesWithinOnePercentToPrometheusToo() throws Exception {
-        try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
-            client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-        }
+        sendRequestAndAwaitItsFigures();
         String name = "millrace_route_answer_percentile_seconds{listener=\"web\",percentile=\"99\",route=\"*\"} ";
         String line = node.get("/metrics")
                 .text()
@@ -117,6 +113,16 @@ class AdminIT {
             assertThat(response.fields().all("cache-control")).as(path).containsExactly("no-store");
         }
         assertThat(Console.POLICY).startsWith("default-src 'none'; ").doesNotContain("unsafe", "http:", "https:", "*");
+    }
+
+    private static void sendRequestAndAwaitItsFigures() throws IOException {
+        long before = node.node().figures().listener("web").ended();
+        try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
+            client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        }
+        Await.until(
+                "the request is counted",
+                () -> node.node().figures().listener("web").ended() > before);
     }
 
     private static String get(String path) {

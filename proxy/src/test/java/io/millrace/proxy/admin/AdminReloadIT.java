@@ -10,6 +10,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -93,7 +94,7 @@ class AdminReloadIT {
             assertThat(idle.exchange(STATUS).status()).isEqualTo(200);
             listening.send("GET /events HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n");
             assertThat(listening.reader().responseHead().status()).isEqualTo(200);
-            node.edit("admin: { bind: 127.0.0.1:" + freePort() + ", token-file: tokens }\n" + REST);
+            node.edit("admin: { bind: 127.0.0.1:" + ReservedPort.next() + ", token-file: tokens }\n" + REST);
             WireResponse reloaded = operator.exchange(AdminNode.postOf("/reload", "{}"));
             assertThat(AdminNode.json(reloaded).at("/outcome").asText()).isEqualTo("ok");
             assertThat(reloaded.fields().all("connection")).containsExactly("close");
@@ -140,7 +141,7 @@ class AdminReloadIT {
     @Test
     void movesToAnotherAddressAndGoesAway() throws Exception {
         InetSocketAddress first = node.admin().address();
-        int free = freePort();
+        int free = ReservedPort.next();
         node.edit("admin: { bind: 127.0.0.1:" + free + " }\n" + REST);
         assertThat(node.post("/reload", "{}").status()).isEqualTo(200);
         assertThat(node.admin().address().getPort()).isEqualTo(free);
@@ -166,12 +167,6 @@ class AdminReloadIT {
                 return false;
             }
         });
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,12 +51,14 @@ class CapacityIT {
                 """.formatted(backend.address());
     }
 
-    private static void send(AdminNode node) throws IOException {
+    private static void send(AdminNode node) {
         try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
             for (int i = 0; i < 20; i++) {
                 assertThat(client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n").status())
                         .isEqualTo(200);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -64,6 +67,14 @@ class CapacityIT {
                 Duration.ofSeconds(60),
                 () -> path + " to change: " + read(node, path),
                 () -> condition.test(read(node, path)));
+    }
+
+    /** A load sample is replaced after a second, so the traffic must last until {@code observer} has shown one. */
+    private static void awaitUnderLoad(AdminNode busy, AdminNode observer, String pointer) {
+        await(observer, "/capacity", check -> {
+            send(busy);
+            return check.at(pointer).asDouble() > 0;
+        });
     }
 
     private static JsonNode read(AdminNode node, String path) {
@@ -139,7 +150,7 @@ class CapacityIT {
     @Test
     @Tag("lab")
     void demandReachesTheClusterAndATrafficManagerOutsideIt() throws Exception {
-        int[] ports = {TwoZones.freePort(), TwoZones.freePort()};
+        int[] ports = {ReservedPort.next(), ReservedPort.next()};
         String cluster =
                 "node: { name: n%d, workers: 1 }\ncluster: { bind: 127.0.0.1:%d, peers: [ 127.0.0.1:%d ], ready-within: 1s }\n";
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
@@ -150,16 +161,8 @@ class CapacityIT {
                         cluster.formatted(1, ports[1], ports[0]) + balancer(backend)
                                 + "demand-report: { address-pool: east, to: 'http://127.0.0.1:"
                                 + dns.admin().address().getPort() + "' }")) {
-            send(busy);
-
-            await(
-                    idle,
-                    "/capacity",
-                    check -> check.at("/pools/0/demand/requests").asDouble() > 0);
-            await(
-                    dns,
-                    "/capacity",
-                    check -> check.at("/addressPools/1/loadNow/requests").asDouble() > 0);
+            awaitUnderLoad(busy, idle, "/pools/0/demand/requests");
+            awaitUnderLoad(busy, dns, "/addressPools/1/loadNow/requests");
             assertThat(dns.json("/capacity").path("carried").asText()).isEqualTo("yes");
         }
     }

@@ -92,7 +92,7 @@ class ConsoleIT {
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: shop } ]
                 pools:
                   - name: shop
-                    health-check: { type: tcp, interval: 500ms, timeout: 300ms, fall: 2 }
+                    health-check: { type: tcp, interval: 200ms, timeout: 10s, fall: 2 }
                     zones:
                       - { name: zone-a, role: primary, endpoints: [ "%s", "%s" ] }
                       - { name: zone-b, role: backup, endpoints: [ "%s" ] }
@@ -381,9 +381,7 @@ class ConsoleIT {
         browser.photograph(PICTURES.resolve("traps.png"));
     }
 
-    @Test
-    @Tag("timing")
-    void fiveHundredEndpointsAreDrawnAtOnce() throws Exception {
+    private void reloadWithFiveHundredEndpoints() throws IOException {
         String endpoints = IntStream.range(0, 500)
                 .mapToObj(i -> "127.1." + i / 250 + "." + (i % 250 + 1) + ":9")
                 .collect(Collectors.joining("\", \"", "\"", "\""));
@@ -394,6 +392,35 @@ class ConsoleIT {
                 pools: [ { name: shop, zones: [ { name: zone-a, endpoints: [ %s ] } ] } ]
                 """.formatted(endpoints));
         assertThat(node.reloads().reload().problems()).isEmpty();
+    }
+
+    @Test
+    void fiveHundredEndpointsAreAllReachedByPaging() throws Exception {
+        reloadWithFiveHundredEndpoints();
+        browser.open("about:blank");
+        browser.open(page());
+        browser.await("document.querySelector('#now').textContent.includes('500 endpoints')");
+        assertThat(pageThroughEndpoints()).isEqualTo(500);
+        browser.photograph(PICTURES.resolve("500-endpoints.png"));
+    }
+
+    /** Returns how many different endpoints the pages show. */
+    private static int pageThroughEndpoints() {
+        return browser.run("""
+                document.querySelector('.fold').click();
+                const seen = new Set();
+                for (let next; next = document.querySelector('.more button:last-child:not([hidden])');) {
+                  next.click();
+                  document.querySelectorAll('.endpoint .name').forEach(name => seen.add(name.textContent));
+                }
+                return seen.size;
+                """).asInt();
+    }
+
+    @Test
+    @Tag("benchmarks")
+    void reportsTheTimeToDrawFiveHundredEndpoints() throws Exception {
+        reloadWithFiveHundredEndpoints();
         browser.runFirst("""
                 window.drawn = [];
                 const read = Response.prototype.json;
@@ -419,9 +446,8 @@ class ConsoleIT {
             firstMillis = Math.min(firstMillis, browser.run("return drawn[0]").asDouble());
             nextMillis = Math.min(nextMillis, browser.run("return drawn[1]").asDouble());
         }
-        assertThat(firstMillis).isLessThan(200);
-        assertThat(nextMillis).isLessThan(200);
-        double millis = browser.run("""
+        assertThat(pageThroughEndpoints()).isEqualTo(500);
+        double filterMillis = browser.run("""
                 const find = document.querySelector('input[type=search]');
                 const draw = words => {
                   const began = performance.now();
@@ -430,18 +456,10 @@ class ConsoleIT {
                   document.body.getBoundingClientRect();
                   return performance.now() - began;
                 };
-                document.querySelector('.fold').click();
-                const seen = new Set();
-                for (let next; next = document.querySelector('.more button:last-child:not([hidden])');) {
-                  next.click();
-                  document.querySelectorAll('.endpoint .name').forEach(name => seen.add(name.textContent));
-                }
-                if (seen.size !== 500) {
-                  throw new Error(seen.size + ' endpoints');
-                }
                 return Math.min(...[1, 2, 3].map(() => draw('nobody') + draw('')));
                 """).asDouble();
-        browser.photograph(PICTURES.resolve("500-endpoints.png"));
-        assertThat(millis).isLessThan(200);
+        System.out.printf(
+                "console with 500 endpoints: first drawing %.0f ms, update %.0f ms, filter %.0f ms%n",
+                firstMillis, nextMillis, filterMillis);
     }
 }

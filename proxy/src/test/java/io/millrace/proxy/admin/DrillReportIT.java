@@ -10,6 +10,7 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -176,7 +177,7 @@ class DrillReportIT {
     void everyNodeAddsUpTheClusterAndNamesANodeThatLeft() throws Exception {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            peers.add("127.0.0.1:" + TwoZones.freePort());
+            peers.add("127.0.0.1:" + ReservedPort.next());
         }
         List<String> texts = IntStream.range(0, 3)
                 .mapToObj(i -> text("n" + i, "cluster: { bind: %s, peers: %s }".formatted(peers.get(i), peers)))

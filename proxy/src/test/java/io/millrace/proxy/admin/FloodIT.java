@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** More clients than anybody has, and what they may cost. */
 @ExtendWith(CleanState.class)
 @Tag("lab")
-@Tag("timing")
 class FloodIT {
 
     private static final String STATUS = "GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -49,8 +48,10 @@ class FloodIT {
                 """);
     }
 
+    /** Prints the CPU time that the flood takes. {@link WorkTest} checks the pause that limits it. */
     @Test
-    void aFloodOfRequestsAndConnectionsTakesAPartOfAProcessorOnly() throws Exception {
+    @Tag("soak")
+    void aFloodOfRequestsAndConnectionsIsServed() throws Exception {
         long beganNanos = System.nanoTime();
         AtomicBoolean over = new AtomicBoolean();
         try (Background clients = new Background()) {
@@ -67,9 +68,9 @@ class FloodIT {
             for (Future<Void> client : flood) {
                 Background.result(client);
             }
-            long earnedNanos = (lastedNanos + Budget.LONGEST_PAUSE_NANOS) * Work.PERCENT_FOR_QUESTIONS / 100;
-            assertThat(workNanos).isLessThan(Budget.FIRST_NANOS + earnedNanos);
-            assertThat(allNanos).isLessThan(Budget.FIRST_NANOS + lastedNanos / 2);
+            System.out.printf(
+                    "admin API flood of %d ms: %d ms of CPU time for responses, %d ms on all admin threads%n",
+                    lastedNanos / 1_000_000, workNanos / 1_000_000, allNanos / 1_000_000);
         }
         assertThat(node.get("/health").status()).isEqualTo(200);
     }

@@ -65,9 +65,11 @@ class GtmAdminIT {
             node.change(SERVICE + "/failback", "{}");
             assertThat(dns.resolve(WWW)).containsExactly(EAST);
 
-            node.change(SERVICE, "{\"state\": \"backup\", \"policy\": \"2\", \"expires\": \"1s\"}");
+            node.change(SERVICE, "{\"state\": \"backup\", \"policy\": \"2\", \"expires\": \"1h\"}");
             assertThat(node.json("/events").findValuesAsText("words"))
                     .anyMatch(cause -> cause.startsWith("pinned to backup"));
+            assertThat(dns.resolve(WWW)).containsExactly(WEST);
+            node.change(SERVICE, "{\"state\": \"backup\", \"policy\": \"2\", \"expires\": \"1s\"}");
             dns.await(WWW, EAST);
         }
     }

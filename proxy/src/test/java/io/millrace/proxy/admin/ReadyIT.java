@@ -10,14 +10,13 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TlsClients;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +63,7 @@ class ReadyIT {
                 listeners: [ { name: web, bind: 127.0.0.1:0, protocol: tcp, pool: p } ]
                 pools: [ { name: p, affinity: { table: { on: source } }, zones: [ { name: z, endpoints: [ 127.0.0.1:9 ] } ] } ]
                 cluster: { bind: 127.0.0.1:%d, peers: [ 127.0.0.1:9 ], detection: fast }
-                """.formatted(freePort()));
+                """.formatted(ReservedPort.next()));
         ConfigReader.Valid read = (ConfigReader.Valid) ConfigReader.readFile(file);
         List<WireResponse> answers = new ArrayList<>();
         try (Admin admin = Admin.open(read.config())) {
@@ -77,12 +76,6 @@ class ReadyIT {
             assertThat(answers.get(0).text()).startsWith("{\"ready\":false,\"reasons\":[\"starting\"");
             assertThat(ask(admin, READY).status()).isEqualTo(200);
             node.stop(Duration.ZERO);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

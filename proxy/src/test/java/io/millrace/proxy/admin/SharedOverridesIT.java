@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.ReservedPort;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -34,7 +35,7 @@ class SharedOverridesIT {
     @BeforeEach
     void startBackends() throws Exception {
         zones = new TwoZones(directory);
-        ports = List.of(TwoZones.freePort(), TwoZones.freePort(), TwoZones.freePort());
+        ports = List.of(ReservedPort.next(), ReservedPort.next(), ReservedPort.next());
     }
 
     private String text(int node) {
@@ -79,7 +80,7 @@ class SharedOverridesIT {
         assertThat(read(n1, "/pools/extra/endpoints/127.0.0.1:9", "/state").asText())
                 .isEqualTo("draining");
 
-        n0.change("/zones/b", "{\"state\": \"draining\", \"expires\": \"1s\"}");
+        n0.change("/zones/b", "{\"state\": \"draining\", \"expires\": \"4s\"}");
         zones.stop(n0);
         awaitValue(n1, zones.backupPath(), "/state", "ready");
         awaitValue(n2, zones.backupPath(), "/state", "ready");

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.GtmSetup;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.SwitchableCheck;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class SharedTrafficIT {
         rig = new TwoZones(directory);
         for (int i = 0; i < 3; i++) {
             checks.add(new SwitchableCheck());
-            peers.add("127.0.0.1:" + TwoZones.freePort());
+            peers.add("127.0.0.1:" + ReservedPort.next());
         }
     }
 

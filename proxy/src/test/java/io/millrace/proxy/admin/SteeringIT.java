@@ -133,8 +133,9 @@ class SteeringIT {
 
     @Test
     void whatWasSaidForAWhileEndsByItself() throws Exception {
-        node.change(endpoint, "{\"state\": \"draining\", \"expires\": \"1s\"}");
+        node.change(endpoint, "{\"state\": \"draining\", \"expires\": \"1h\"}");
         assertThat(whoAnswers()).containsExactly("other");
+        node.change(endpoint, "{\"state\": \"draining\", \"expires\": \"1s\"}");
         Await.until("it is over", () -> node.node().health().overrides().isEmpty());
         assertThat(whoAnswers()).containsExactly("one", "other");
     }

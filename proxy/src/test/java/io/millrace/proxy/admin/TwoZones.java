@@ -9,8 +9,6 @@ import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,12 +112,6 @@ final class TwoZones implements AutoCloseable {
         Await.until(
                 path + " has " + pointer + " = " + value,
                 () -> read(node, path, pointer).asText().equals(value));
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

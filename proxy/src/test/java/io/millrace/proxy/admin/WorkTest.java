@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 class WorkTest {
 
     private final AtomicLong nowNanos = new AtomicLong();
+    private final AtomicLong cpuNanos = new AtomicLong();
     private final EventLoop loop = new DefaultEventLoop();
-    private final Work work = new Work("work", loop, nowNanos::get);
+    private final Work work = new Work("work", loop, nowNanos::get, cpuNanos::get);
     private final CountDownLatch goOn = new CountDownLatch(1);
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final List<Integer> answers = new CopyOnWriteArrayList<>();
@@ -77,6 +78,22 @@ class WorkTest {
         goOn.countDown();
         Await.until("all are answered", () -> answers.size() == 5);
         assertThat(done).containsExactly("first", "order 1", "order 2", "question 1", "question 2");
+    }
+
+    @Test
+    void questionsThatOverspendTheirBudgetPauseUntilItIsEarnedBack() {
+        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(100);
+        long beganNanos = System.nanoTime();
+        onLoop(() -> {
+            question(() -> {
+                cpuNanos.addAndGet(Budget.FIRST_NANOS + pauseNanos * Work.PERCENT_FOR_QUESTIONS / 100);
+                return action("expensive").get();
+            });
+            question(action("next"));
+        });
+        Await.until("all are answered", () -> answers.size() == 2);
+        assertThat(System.nanoTime() - beganNanos).isGreaterThanOrEqualTo(pauseNanos);
+        assertThat(done).containsExactly("expensive", "next");
     }
 
     @Test

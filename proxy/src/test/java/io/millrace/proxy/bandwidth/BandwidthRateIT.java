@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,10 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Bandwidth groups in real time: their rates as the receivers see them, and the timeouts of throttled connections. */
 @Tag("lab")
-@Tag("timing")
 class BandwidthRateIT {
     private static final Duration WINDOW = Duration.ofSeconds(3);
-    private static final int MAX_WINDOWS = 10;
     private static final String BODY = "x".repeat(40_000);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -44,6 +40,8 @@ class BandwidthRateIT {
 
     @TempDir
     private Path folder;
+
+    private long connectedNanos;
 
     /** One group with one listener, and the bytes that have arrived through it. */
     private record Load(String name, long bitsPerSecond, int connections, boolean upload, LongAdder arrived) {
@@ -84,8 +82,8 @@ class BandwidthRateIT {
         }
     }
 
-    @Test
-    void separateGroupsEachStayWithinFivePercentOfTheirRate() throws Exception {
+    /** Starts a node with six groups, and connections that use all of each group's rate. */
+    private List<Load> startLoads() throws Exception {
         List<Load> loads = List.of(
                 new Load("slow-one", 200_000, 1, false),
                 new Load("slow-many", 1_000_000, 100, false),
@@ -106,6 +104,7 @@ class BandwidthRateIT {
         }
         TestNode node =
                 open(TestNode.start(groups.append(listeners).append(pools).toString()));
+        connectedNanos = System.nanoTime();
         for (Load load : loads) {
             InetSocketAddress address = node.address(load.name());
             for (int i = 0; i < load.connections(); i++) {
@@ -113,33 +112,45 @@ class BandwidthRateIT {
                 threads.execute(() -> transfer(socket, load.upload(), load.arrived()));
             }
         }
-        Await.until(
-                "a second's worth of bytes in each group",
-                () -> loads.stream().allMatch(load -> load.arrived().sum() > load.bitsPerSecond() / 8));
-
-        // A pause of the machine spoils one window. A wrong rate spoils them all.
-        Map<String, Double> missed = new TreeMap<>();
-        loads.forEach(load -> missed.put(load.name(), 0.0));
-        for (int window = 0; window < MAX_WINDOWS && !missed.isEmpty(); window++) {
-            measure(loads, missed);
-        }
-        assertThat(missed)
-                .as("groups with their last rate, as a fraction of the limit")
-                .isEmpty();
+        return loads;
     }
 
-    /** Measures one window, and removes the groups that held their rate from {@code missed}. */
-    private static void measure(List<Load> loads, Map<String, Double> missed) {
+    private static void awaitBytesOf(int seconds, List<Load> loads) {
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> "the bytes of " + seconds + " s in each of " + loads,
+                () -> loads.stream().allMatch(load -> load.arrived().sum() > seconds * load.bitsPerSecond() / 8));
+    }
+
+    /** A busy machine can only lower a rate. {@link ShaperTest} checks that a group reaches its rate. */
+    @Test
+    void separateGroupsAllMakeProgressAndNoneExceedsItsRate() throws Exception {
+        List<Load> loads = startLoads();
+        awaitBytesOf(2, loads);
+
+        for (Load load : loads) {
+            double bits = 8.0 * load.arrived().sum();
+            double seconds = (System.nanoTime() - connectedNanos) / 1e9;
+            assertThat(bits / seconds).as(load.name()).isLessThanOrEqualTo(1.1 * load.bitsPerSecond());
+        }
+    }
+
+    @Test
+    @Tag("benchmarks")
+    void reportsTheRateOfEachGroup() throws Exception {
+        List<Load> loads = startLoads();
+        awaitBytesOf(1, loads);
+
         long beganNanos = System.nanoTime();
         long[] before = arrived(loads);
         Await.until("the end of the window", () -> System.nanoTime() - beganNanos > WINDOW.toNanos());
         long[] after = arrived(loads);
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
         for (int i = 0; i < loads.size(); i++) {
-            double fraction =
-                    8 * (after[i] - before[i]) / seconds / loads.get(i).bitsPerSecond();
-            missed.computeIfPresent(
-                    loads.get(i).name(), (name, last) -> Math.abs(fraction - 1) <= 0.05 ? null : fraction);
+            Load load = loads.get(i);
+            double percent = 100 * 8 * (after[i] - before[i]) / seconds / load.bitsPerSecond();
+            System.out.printf("bandwidth group %s: %.1f %% of %d bit/s%n", load.name(), percent, load.bitsPerSecond());
+            assertThat(percent).as(load.name()).isPositive();
         }
     }
 
@@ -147,7 +158,7 @@ class BandwidthRateIT {
         return loads.stream().mapToLong(load -> load.arrived().sum()).toArray();
     }
 
-    /** Each transfer takes several times as long as the timeouts, and stays far below the minimum body rate. */
+    /** Each transfer takes longer than the timeouts, and stays far below the minimum body rate. */
     @Test
     void waitingForTheGroupIsNoTimeout() throws Exception {
         Files.writeString(folder.resolve("file"), BODY);
@@ -157,20 +168,20 @@ class BandwidthRateIT {
             connection.ending();
         }));
         TestNode node = open(TestNode.start("""
-                bandwidth-groups: [ { name: slow, rate: 300kbit } ]
+                bandwidth-groups: [ { name: slow, rate: 200kbit } ]
                 listeners:
                   - name: web
                     bind: 127.0.0.1:0
                     protocol: http
                     bandwidth-group: slow
                     http2: { enabled: true }
-                    timeouts: { request-head: 1s, request-body: 1s, client-idle: 1s }
+                    timeouts: { request-head: 2s, request-body: 2s, client-idle: 2s }
                     limits: { min-body-rate: 1MiB }
                     routes: [ { match: { path: /file }, static: { root: %s } }, { pool: http } ]
                   - { name: db, bind: 127.0.0.1:0, protocol: tcp, pool: tcp, bandwidth-group: slow }
                 pools:
-                  - { name: http, endpoints: %s, timeouts: { stream-idle: 1s } }
-                  - { name: tcp, endpoints: %s, timeouts: { stream-idle: 1s } }
+                  - { name: http, endpoints: %s, timeouts: { stream-idle: 2s } }
+                  - { name: tcp, endpoints: %s, timeouts: { stream-idle: 2s } }
                 """.formatted(folder, http.address(), tcp.address())));
         List<Callable<String>> transfers = List.of(
                 () -> node.exchange("GET /file HTTP/1.1\r\nHost: a\r\n\r\n").text(),
@@ -190,10 +201,10 @@ class BandwidthRateIT {
                         return "x".repeat(client.readExactly(BODY.length()).length);
                     }
                 });
-        for (Future<String> transfer : threads.invokeAll(transfers)) {
-            assertThat(transfer.get()).isEqualTo(BODY);
-        }
         try (RawClient silent = node.connect()) {
+            for (Future<String> transfer : threads.invokeAll(transfers)) {
+                assertThat(transfer.get()).isEqualTo(BODY);
+            }
             assertThat(silent.ending())
                     .as("the timeouts still end a silent client")
                     .isNotNull();

@@ -12,6 +12,7 @@ import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.Setup;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -20,8 +21,6 @@ import java.io.Reader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -63,13 +62,7 @@ class CtlIT {
     @BeforeAll
     static void start() throws Exception {
         node = AdminNode.start(
-                folder, TEXT + "cluster: { bind: 127.0.0.1:" + freePort() + ", peers: [ 127.0.0.1:9 ] }\n");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+                folder, TEXT + "cluster: { bind: 127.0.0.1:" + ReservedPort.next() + ", peers: [ 127.0.0.1:9 ] }\n");
     }
 
     @AfterAll
@@ -268,7 +261,7 @@ class CtlIT {
                 "--default-signal=INT",
                 "timeout",
                 "--foreground",
-                "20",
+                "60",
                 "script",
                 "-qec",
                 "trap : INT; stty rows " + height + " cols " + width + "; stty -g; " + top + "; stty -g",

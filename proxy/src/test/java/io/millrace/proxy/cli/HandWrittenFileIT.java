@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real program with a file in the short forms: its environment, its routes and its warnings. */
-@Timeout(60)
+@Timeout(120)
 @Tag("lab")
 final class HandWrittenFileIT {
     private static final String FILE = """

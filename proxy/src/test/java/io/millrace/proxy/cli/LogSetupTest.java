@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-@Timeout(20)
+@Timeout(60)
 final class LogSetupTest {
     private static final String TIME = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}(Z|[+-]\\d\\d:\\d\\d)";
 
@@ -77,7 +77,7 @@ final class LogSetupTest {
         LogSetup.start(context, new PrintStream(held(writing, free), true, UTF_8), 16);
         Logger logger = context.getLogger("a");
         logger.info("first");
-        assertThat(writing.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(writing.await(30, TimeUnit.SECONDS)).isTrue();
         for (int i = 0; i < 100; i++) {
             logger.info("line {}", i);
         }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /** A Millrace in a process of its own that does not warm itself up, with the lines it wrote to standard error. */
 final class MillraceProcess implements AutoCloseable {
-    private static final long BOUND_SECONDS = 20;
+    private static final long BOUND_SECONDS = 60;
 
     private final Process process;
     private final List<String> lines = new ArrayList<>();

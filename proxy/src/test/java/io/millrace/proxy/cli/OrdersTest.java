@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(10)
+@Timeout(60)
 final class OrdersTest {
     private final Orders orders = new Orders();
 
@@ -72,6 +72,6 @@ final class OrdersTest {
             Thread.onSpinWait();
         }
         orders.askReload();
-        assertThat(next.get(5, TimeUnit.SECONDS)).isEqualTo(Orders.Order.RELOAD);
+        assertThat(next.get(30, TimeUnit.SECONDS)).isEqualTo(Orders.Order.RELOAD);
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The level and format of the log of a real process. */
-@Timeout(90)
+@Timeout(120)
 @Tag("lab")
 final class ProcessLogIT {
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -93,6 +93,7 @@ final class ProcessLogIT {
     void stackTracesAndLibraryOutputAreJson() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
                         "-Dfile.encoding=ISO-8859-1",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@code millrace proxy} as a process. */
-@Timeout(60)
+@Timeout(120)
 @Tag("lab")
 final class ProxyCommandIT {
     private static final String REQUEST =

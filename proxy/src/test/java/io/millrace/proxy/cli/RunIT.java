@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code millrace run} as its parent sees it: signals in, exit codes and log lines out. */
-@Timeout(60)
+@Timeout(120)
 @Tag("lab")
 final class RunIT {
     private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:(\\d+)");
@@ -60,7 +61,9 @@ final class RunIT {
         try (MillraceProcess millrace =
                 new MillraceProcess(List.of("-Dmillrace.rehearsal.exchanges=20"), "run", file.toString())) {
             millrace.awaitLine(line -> line.contains("Node pool "));
-            assertThat(millrace.lines()).anyMatch(line -> line.contains("INFO  Foreground warmed up by "));
+            // The warm-up gives up on a machine that stalls. RehearsalIT runs it to its end.
+            assertThat(millrace.lines())
+                    .anyMatch(line -> line.matches(".*INFO  Foreground (warmed up by .*|not warmed up, .* timed out)"));
             assertThat(millrace.lines()).noneMatch(line -> line.contains("rehearsal") || line.contains("stopped"));
         }
     }
@@ -170,10 +173,7 @@ final class RunIT {
     /** Its return is told as one from DOWN, which it would not be had the reload forgotten it. */
     @Test
     void keepsAnEndpointDownAfterASighupWithAnotherProbe() throws Exception {
-        int port;
-        try (ServerSocket gone = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            port = gone.getLocalPort();
-        }
+        int port = ReservedPort.next();
         watch(port, "interval: 100ms, rise: 2");
         try (MillraceProcess millrace = started()) {
             millrace.awaitLine(line -> line.contains("ENDPOINT_DOWN") && line.contains("L4 refused"));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.proxy.testing.NotifySocket;
+import io.millrace.proxy.testing.ReservedPort;
 import io.netty.channel.uring.IoUring;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,10 +29,7 @@ final class SystemdNotifyIT {
     void reportsReadyOnceListeningAndStoppingOnSigterm(String transport, String prefix) throws Exception {
         assumeTrue(!transport.equals("io_uring") || IoUring.isAvailable(), "io_uring is not available");
         String address = prefix + directory.resolve("notify");
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = ReservedPort.next();
         try (NotifySocket systemd = new NotifySocket(address);
                 MillraceProcess millrace = start(address, transport, port)) {
             assertThat(systemd.await(millrace::lines)).isEqualTo("READY=1");

@@ -2,9 +2,9 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -71,7 +71,7 @@ final class TrafficFirstIT {
     void inAClusterCompilersStepBackAndSoDoesAnAdminListenerThatComesLater(@TempDir Path folder) throws Exception {
         String clustered = PLAIN
                 + "cluster: { bind: \"127.0.0.1:%1$d\", peers: [ \"127.0.0.1:%1$d\" ] }\n"
-                        .formatted(FreePorts.forDemo().tcp());
+                        .formatted(ReservedPort.next());
         Path file = Files.writeString(folder.resolve("lb.yaml"), clustered);
         try (MillraceProcess millrace = new MillraceProcess(AT_ONCE, "run", file.toString())) {
             millrace.awaitLine(line -> line.contains("traffic comes first"));

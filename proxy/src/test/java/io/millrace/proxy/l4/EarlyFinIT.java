@@ -2,9 +2,10 @@ package io.millrace.proxy.l4;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.NodeLoops;
+import io.millrace.proxy.socket.IdleLoop;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -14,10 +15,9 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -55,17 +55,18 @@ final class EarlyFinIT {
                 RunningNode node = new RunningNode(backend.address());
                 RawClient client = RawClient.connect(node.address(), 4096)) {
             client.send("all of it").halfClose();
-            Await.until("the processor at rest while the client does not read", EarlyFinIT::atRest);
+            Await.until("the response has begun", () -> unreadBytes(client) > 0);
+            NodeLoops.of(node.node()).forEach(IdleLoop::await);
             assertThat(client.reader().stream().readAllBytes()).hasSize(bytes);
         }
     }
 
-    private static boolean atRest() {
-        OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        long before = system.getProcessCpuTime();
-        long windowNanos = Duration.ofMillis(500).toNanos();
-        LockSupport.parkNanos(windowNanos);
-        return system.getProcessCpuTime() - before < windowNanos / 4;
+    private static int unreadBytes(RawClient client) {
+        try {
+            return client.reader().stream().available();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private record RunningNode(Node node) implements AutoCloseable {

@@ -10,6 +10,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.publish.Publisher;
@@ -43,19 +44,13 @@ final class ClusterIT {
 
     @BeforeEach
     void choosePorts() throws IOException {
-        firstPort = freePort();
-        secondPort = freePort();
+        firstPort = ReservedPort.next();
+        secondPort = ReservedPort.next();
     }
 
     @AfterEach
     void stop() {
         nodes.forEach(node -> node.stop(Duration.ZERO));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private Config config(String name, int port, String more) throws IOException {
@@ -232,7 +227,7 @@ final class ClusterIT {
     void aReloadForWhichThereCanBeNoTablesChangesNothing() throws Exception {
         Node node = start("one", firstPort, "");
         Config next = config("one", firstPort, "", "127.0.0.1:10");
-        int free = freePort();
+        int free = ReservedPort.next();
         Path file = folder.resolve("one.yaml");
         Files.writeString(file, Files.readString(file).replace("bind: 127.0.0.1:0", "bind: 127.0.0.1:" + free));
         Config moved = ((ConfigReader.Valid) ConfigReader.readFile(file)).config();

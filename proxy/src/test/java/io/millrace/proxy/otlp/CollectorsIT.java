@@ -12,8 +12,10 @@ import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.trace.SpanQueue;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -21,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -144,9 +147,17 @@ class CollectorsIT {
 
     @Test
     void metersAreToldFromTimeToTimeAndAtTheEnd() throws Exception {
-        try (TestNode node = node(collector.getAddress().getPort())) {
+        String text = Setup.http(backend.address())
+                + "metrics: { otlp: { url: \"http://127.0.0.1:%d/%s\", interval: %s } }\n";
+        int port = collector.getAddress().getPort();
+        try (TestNode node = TestNode.start(text.formatted(port, "often", "1s"))) {
+            Await.until("two calls", () -> node.meter("millrace.otlp.calls", "result", "ok") >= 2);
+        }
+        try (TestNode node = TestNode.start(text.formatted(port, "v1/metrics", "1m"))) {
+            Await.until("the call at the start", () -> told.remove("/v1/metrics") != null);
             node.exchange(GET + "\r\n");
         }
+        Await.until("the call at the end", () -> told.containsKey("/v1/metrics"));
         assertThat(told.get("/v1/metrics"))
                 .contains(
                         "millrace.route.requests",
@@ -157,29 +168,39 @@ class CollectorsIT {
     @Test
     void aCollectorThatIsNamedLaterLearnsSinceWhenMetersCount() throws Exception {
         int port = collector.getAddress().getPort();
-        String text = Setup.http(backend.address()) + "metrics: { otlp: { url: \"http://127.0.0.1:%d/%s\" } }\n";
+        String text = Setup.http(backend.address())
+                + "metrics: { otlp: { url: \"http://127.0.0.1:%d/%s\", interval: 1s } }\n";
         long startNanos = TimeUnit.MILLISECONDS.toNanos(
                 ManagementFactory.getRuntimeMXBean().getStartTime());
-        byte[] start = ByteBuffer.allocate(Long.BYTES)
+        byte[] encoded = ByteBuffer.allocate(Long.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(startNanos)
                 .array();
+        String start = new String(encoded, ISO_8859_1);
         try (TestNode node = TestNode.start(text.formatted(port, "first"))) {
+            Await.until(
+                    "the start time at the first",
+                    () -> told.getOrDefault("/first", "").contains(start));
             node.reload(text.formatted(port, "second"));
+            Await.until(
+                    "the start time at the second",
+                    () -> told.getOrDefault("/second", "").contains(start));
         }
-        assertThat(told.get("/first")).contains(new String(start, ISO_8859_1));
-        assertThat(told.get("/second")).contains(new String(start, ISO_8859_1));
     }
 
-    /** More of them than the queue has room for, long before the interval is over. */
+    /** Each full batch leaves long before the interval is over. */
     @Test
     void aBusyNodeTellsItsSpansAheadOfTime() throws Exception {
         String traces = "tracing: { sample: 100%%, otlp: { url: \"http://127.0.0.1:%d/v1/traces\", interval: 1m } }\n";
         try (TestNode node = TestNode.start(Setup.http(List.of(), List.of(), backend.address())
                         + traces.formatted(collector.getAddress().getPort()));
                 RawClient client = node.connect()) {
-            for (int i = 0; i < MORE_THAN_MAY_WAIT; i++) {
-                assertThat(client.exchange(GET + "\r\n").status()).isEqualTo(200);
+            for (int batch = 0; batch < 2; batch++) {
+                double calls = node.meter("millrace.otlp.calls", "result", "ok");
+                for (int i = 0; i < SpanQueue.BATCH; i++) {
+                    assertThat(client.exchange(GET + "\r\n").status()).isEqualTo(200);
+                }
+                Await.until("a call", () -> node.meter("millrace.otlp.calls", "result", "ok") > calls);
             }
             assertThat(node.meter("millrace.spans.dropped")).isZero();
         }
@@ -187,7 +208,7 @@ class CollectorsIT {
 
     @Test
     @ExpectedLog("the collector 127.0.0.1 does not take")
-    @Tag("lab")
+    @Tag("soak")
     void aCollectorThatNeverAnswersCostsSpansAndNoTraffic() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 TestNode node = node(silent.getLocalPort());
@@ -207,14 +228,14 @@ class CollectorsIT {
     @ExpectedLog({"the collector 127.0.0.1 does not take spans", "the collector 127.0.0.1 does not take meters"})
     @Tag("lab")
     void aCollectorThatIsGoneCostsSpansAndNoTraffic() throws Exception {
-        int port = collector.getAddress().getPort();
-        collector.stop(0);
-        try (TestNode node = node(port)) {
+        try (TestNode node = node(ReservedPort.next())) {
             for (int i = 0; i < 20; i++) {
                 assertThat(node.exchange(GET + "\r\n").status()).isEqualTo(200);
             }
-            Await.until("it is counted", () -> node.meter("millrace.otlp.calls", "result", "failed") > 0);
-            Await.until("spans are dropped", () -> node.meter("millrace.spans.dropped") > 0);
+            // The exporter retries for most of a call's timeout before it fails.
+            Duration bound = Duration.ofSeconds(6 * Push.CALL_SECONDS);
+            Await.until(bound, () -> "it is counted", () -> node.meter("millrace.otlp.calls", "result", "failed") > 0);
+            Await.until(bound, () -> "spans are dropped", () -> node.meter("millrace.spans.dropped") > 0);
         }
     }
 }

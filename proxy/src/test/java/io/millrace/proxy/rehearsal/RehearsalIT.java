@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.Transport;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(30)
+@Timeout(60)
 final class RehearsalIT {
+    private static final int STEP_TIMEOUT_MILLIS = 20_000;
 
     /** 80 over HTTP, with five new connections among them, and a quarter of that over TCP. */
     @ParameterizedTest
@@ -22,14 +22,20 @@ final class RehearsalIT {
     }
 
     @Test
-    @Tag("timing")
     void endsWhenItsTimeIsUp() throws Exception {
-        assertThat(new Rehearsal(Transport.AUTO, false, Integer.MAX_VALUE, TimeUnit.MILLISECONDS.toNanos(50)).run())
+        assertThat(new Rehearsal(
+                                Transport.AUTO,
+                                false,
+                                Integer.MAX_VALUE,
+                                TimeUnit.MILLISECONDS.toNanos(50),
+                                STEP_TIMEOUT_MILLIS)
+                        .run())
                 .isLessThan(Integer.MAX_VALUE);
     }
 
     @Test
     void hasNoExchangeWithoutTime() throws Exception {
-        assertThat(new Rehearsal(Transport.AUTO, false, 1, 0).run()).isZero();
+        assertThat(new Rehearsal(Transport.AUTO, false, 1, 0, STEP_TIMEOUT_MILLIS).run())
+                .isZero();
     }
 }

@@ -228,7 +228,7 @@ class SpliceIT {
             return full[0];
         });
         onLoop(() -> assertThat(left.end.inputEnded).isFalse());
-        assertThat(right.receives(random.split()).get(30, TimeUnit.SECONDS)).isEqualTo(sent.get(1, TimeUnit.SECONDS));
+        assertThat(right.receives(random.split()).get(30, TimeUnit.SECONDS)).isEqualTo(sent.get(30, TimeUnit.SECONDS));
         onLoop(() -> assertThat(left.end.inputEnded).isTrue());
     }
 

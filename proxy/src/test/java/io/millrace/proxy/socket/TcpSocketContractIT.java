@@ -10,14 +10,13 @@ import io.millrace.proxy.loop.Workers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.tls.HandshakeEnd;
 import io.millrace.proxy.tls.TestTls;
 import io.millrace.proxy.tls.TlsSocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +24,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +33,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -543,7 +540,6 @@ class TcpSocketContractIT {
 
     @ParameterizedTest
     @MethodSource("transports")
-    @Tag("timing")
     void neitherStallsNorSpinsOverUrgentData(Transport transport) throws Exception {
         open(new Kind(transport, Tls.NONE), true);
         for (int i = 1; i <= 20; i++) {
@@ -553,21 +549,11 @@ class TcpSocketContractIT {
             peer.getOutputStream().write('b');
             Await.until("told " + i, () -> events.dataBytes() == 2 * sent);
         }
-        assertThat(workersTimeWithin(Duration.ofMillis(200))).isLessThan(Duration.ofMillis(50));
+        IdleLoop.await(worker.loop());
         peer.getOutputStream().write('c');
         peer.shutdownOutput();
         awaitTold("end");
         assertThat(new String(events.data(), StandardCharsets.US_ASCII)).isEqualTo("ab".repeat(20) + "c");
-    }
-
-    /** The processor time that the worker takes while nothing happens. */
-    private Duration workersTimeWithin(Duration window) {
-        long[] thread = {0};
-        onLoop(() -> thread[0] = Thread.currentThread().getId());
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long before = threads.getThreadCpuTime(thread[0]);
-        Await.holdsWithin(window, () -> false);
-        return Duration.ofNanos(threads.getThreadCpuTime(thread[0]) - before);
     }
 
     @ParameterizedTest
@@ -682,10 +668,7 @@ class TcpSocketContractIT {
     @MethodSource("transports")
     void tellsThatNobodyListens(Transport transport) throws Exception {
         start(transport);
-        InetSocketAddress free;
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = (InetSocketAddress) closed.getLocalSocketAddress();
-        }
+        InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), ReservedPort.next());
         assertThat(outcomeOf(free).get(10, TimeUnit.SECONDS)).isEqualTo("refused");
         onLoop(() -> assertThat(socket.open()).isFalse());
         assertThat(events.told()).isEmpty();

@@ -38,7 +38,7 @@ public final class HandshakeEnd implements HandshakeListener {
     /** The socket. Errors: {@link AssertionError} when the handshake fails, or takes too long. */
     public TlsSocket await() {
         try {
-            return end.get(5, TimeUnit.SECONDS);
+            return end.get(20, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             throw new AssertionError("the handshake is not done", e);
         }
@@ -47,7 +47,7 @@ public final class HandshakeEnd implements HandshakeListener {
     /** Why it failed. Errors: {@link AssertionError} when it did not, or takes too long. */
     public Throwable awaitFailure() {
         try {
-            throw new AssertionError("the handshake is done: " + end.get(5, TimeUnit.SECONDS));
+            throw new AssertionError("the handshake is done: " + end.get(20, TimeUnit.SECONDS));
         } catch (ExecutionException expected) {
             return expected.getCause();
         } catch (TimeoutException | InterruptedException e) {

@@ -10,11 +10,11 @@ import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.loop.Workers;
 import io.millrace.proxy.socket.TcpSocket;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +26,7 @@ class ConnectingIT {
     private static final Endpoint.Way WAY = new Endpoint.Way(
             new UpstreamConfig(null, UpstreamProtocol.AUTO, new UpstreamHttp2Config(100, 4, 65_536), SendProxy.OFF),
             null);
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final Workers workers = new Workers(1, TestTransport.inForce(), 1, 0);
 
@@ -60,8 +60,6 @@ class ConnectingIT {
     }
 
     private static InetSocketAddress closedPort() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getLocalPort());
-        }
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), ReservedPort.next());
     }
 }

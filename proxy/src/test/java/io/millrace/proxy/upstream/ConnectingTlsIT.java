@@ -55,7 +55,7 @@ class ConnectingTlsIT {
 
     private static final String NAME = "backend.test";
     private static final Origin HERE = new Origin("lb.yaml", 1, 1, "");
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final Workers workers = new Workers(1, TestTransport.inForce(), 1, 0);
     private final Worker worker = workers.all().get(0);

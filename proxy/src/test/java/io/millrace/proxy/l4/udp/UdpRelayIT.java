@@ -3,7 +3,6 @@ package io.millrace.proxy.l4.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.loop.Deadline;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.loop.Workers;
 import io.millrace.proxy.pool.Pool;
@@ -72,9 +71,9 @@ class UdpRelayIT {
                 .count();
     }
 
-    /** Counts who is seated, and how many have left within a while of the loop's own time after the first one. */
-    private final class Seats extends Deadline implements FlowSeats {
-        private static final long A_WHILE_NANOS = 250_000_000;
+    /** Counts who is seated, and how many have left within some turns of the loop after the first one. */
+    private final class Seats implements FlowSeats {
+        private static final int TURNS = 20;
 
         private final AtomicInteger taken = new AtomicInteger();
         private final CountDownLatch aWhileHasPassed = new CountDownLatch(1);
@@ -92,14 +91,17 @@ class UdpRelayIT {
             taken.decrementAndGet();
             left++;
             if (left == 1) {
-                worker.setDeadline(this, A_WHILE_NANOS);
+                countAfter(TURNS);
             }
         }
 
-        @Override
-        protected void onDeadline() {
-            leftWithinAWhile = left;
-            aWhileHasPassed.countDown();
+        private void countAfter(int turns) {
+            if (turns > 0) {
+                worker.loop().schedule(() -> countAfter(turns - 1), 0, TimeUnit.NANOSECONDS);
+            } else {
+                leftWithinAWhile = left;
+                aWhileHasPassed.countDown();
+            }
         }
     }
 
