@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** The files that record the releases, in one directory for each. The README beside them explains how they are made. */
 final class Baselines {
     /** The system property that names the release to record, by the first eight digits of its commit id. */
-    static final String RECORD = "millrace.compat.record";
+    private static final String RECORD = "millrace.compat.record";
 
     /** Whether this run records a release. */
     static final boolean RECORDING = System.getProperty(RECORD) != null;
@@ -19,7 +19,8 @@ final class Baselines {
     private static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
 
     /** The baselines of features that a release did not have yet. Any other missing baseline is an error. */
-    private static final Map<String, Set<String>> ABSENT = Map.of("f26268db", Set.of("gtm.txt", "drill-plan.txt"));
+    private static final Map<String, Set<String>> ABSENT =
+            Map.of("f26268db", Set.of("gtm.txt", "drill-plan.txt", "stored"));
 
     private Baselines() {}
 
@@ -36,14 +37,28 @@ final class Baselines {
         }
     }
 
-    /** Writes a file of the release that this run records. */
-    static void record(String name, String text) throws IOException {
+    /** The file or directory {@code name} of the release that this run records. */
+    static Path recorded(String name) {
         String release = System.getProperty(RECORD, "");
         if (!release.matches("[0-9a-f]{8}")) {
             throw new IllegalArgumentException(RECORD + ": " + release + " (expected: 8 digits of a commit id)");
         }
-        Path file = DIRECTORY.resolve(release).resolve(name);
+        return DIRECTORY.resolve(release).resolve(name);
+    }
+
+    /** Writes a file of the release that this run records. */
+    static void record(String name, String text) throws IOException {
+        Path file = recorded(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
+    }
+
+    /** Copies a directory with its content. It replaces no file. */
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
     }
 }

@@ -2,9 +2,12 @@ package io.millrace.proxy.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tag;
 import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.ConfigSchema;
 import io.millrace.proxy.config.DrillPlanReader;
+import io.millrace.proxy.metrics.PrometheusText;
 import io.millrace.proxy.metrics.Scrape;
 import io.millrace.proxy.metrics.TableRegistry;
 import java.io.IOException;
@@ -46,8 +49,7 @@ final class ProgramSurface {
             "state",
             "status",
             "transport",
-            "verdict",
-            "via");
+            "verdict");
 
     private ProgramSurface() {}
 
@@ -196,11 +198,20 @@ final class ProgramSurface {
                 surface.add(metric, type.group(2));
             } else if (!line.startsWith("#")) {
                 for (Matcher label = LABEL.matcher(line); label.find(); ) {
-                    String name = label.group(1);
-                    surface.add(metric, ENUM_LABELS.contains(name) ? label.group() : "label " + name);
+                    surface.add(metric, label(label.group(1), label.group(2)));
                 }
             }
         }
+        // A scrape has no line for a metric without a value, such as a latency before the first request.
+        for (Meter meter : registry.getMeters()) {
+            for (Tag tag : meter.getId().getTags()) {
+                surface.add(PrometheusText.name(meter.getId()), label(tag.getKey(), tag.getValue()));
+            }
+        }
         return surface;
+    }
+
+    private static String label(String name, String value) {
+        return ENUM_LABELS.contains(name) ? name + "=\"" + value + "\"" : "label " + name;
     }
 }
