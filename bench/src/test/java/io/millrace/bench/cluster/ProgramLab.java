@@ -102,14 +102,14 @@ final class ProgramLab implements AutoCloseable {
     void stop(int host) {
         ProcessHandle process = ProcessHandle.of(nodes.remove(host).pid()).orElseThrow();
         process.destroy();
-        assertThat(process.onExit()).succeedsWithin(Duration.ofSeconds(20));
+        assertThat(process.onExit()).succeedsWithin(PATIENCE);
     }
 
     /** Ends a node with SIGKILL. */
     void kill(int host) {
         ProcessHandle process = ProcessHandle.of(nodes.remove(host).pid()).orElseThrow();
         process.destroyForcibly();
-        assertThat(process.onExit()).succeedsWithin(Duration.ofSeconds(20));
+        assertThat(process.onExit()).succeedsWithin(PATIENCE);
     }
 
     String log(int host) {

@@ -13,43 +13,60 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replaces the nodes of a cluster one by one, from the last release to the current code and back. */
+/** Replaces the nodes of a cluster one by one, from a release to the current code and back. */
 @Tag("lab")
-@Timeout(400)
+@Timeout(600)
 final class RollingUpgradeIT {
 
-    private static final String RELEASE = "f26268db";
-    private static final List<String> MODULES = List.of("healthcheck", "sessionsync", "proxy");
     private static final int CLIENTS = 300;
 
     @TempDir
     private Path directory;
 
-    @Test
-    void noSessionIsLost() throws Exception {
+    @ParameterizedTest(name = "release {0}")
+    @CsvSource({"f26268db, false", "086bcbee, true"})
+    void noSessionOrSharedDecisionIsLost(String commit, boolean sharesDecisions) throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there is no lab network").isNull();
-        assumeThat(run("git", "cat-file", "-e", RELEASE + "^{commit}"))
-                .as("exit code of git for the release, which a shallow clone lacks")
+        assumeThat(run("git", "cat-file", "-e", commit + "^{commit}"))
+                .as("exit code of git for release %s, which a shallow clone lacks", commit)
                 .isZero();
-        String release = buildRelease();
+        String release = buildRelease(commit);
 
         try (ProgramLab lab = new ProgramLab(3)) {
+            SharedDecisions decisions = new SharedDecisions(lab);
+            if (sharesDecisions) {
+                lab.editConfiguration(SharedDecisions::configure);
+            }
             for (int host = 1; host <= 3; host++) {
                 lab.start(host, 1, release, "");
             }
             serveOnAllNodes(lab);
 
             // The coordinator goes first, so both versions take that role in a mixed cluster.
+            if (sharesDecisions) {
+                decisions.makeOn(2);
+            }
             replace(lab, 1, 2, ProgramLab.CURRENT);
-            assertThat(lab.samples(1, "millrace_cluster_peers{")).contains("millrace_cluster_peers{link=\"direct\"} 2");
+            ProgramLab.await(() -> lab.metric(1, "millrace_cluster_peers{link=\"direct\"}") == 2, lab::logs);
+            if (sharesDecisions) {
+                decisions.undoOn(1, 2);
+            }
             assertThat(lab.metric(2, "millrace_cluster_unread_messages_total")).isZero();
             replace(lab, 2, 1, ProgramLab.CURRENT);
             replace(lab, 3, 2, ProgramLab.CURRENT);
+
+            if (sharesDecisions) {
+                decisions.makeOn(3);
+            }
             replace(lab, 1, 3, release);
+            if (sharesDecisions) {
+                decisions.undoOn(1, 3);
+            }
         }
     }
 
@@ -74,11 +91,10 @@ final class RollingUpgradeIT {
     }
 
     /** Compiles the release from the repository's history against today's libraries, and returns its class path. */
-    private String buildRelease() throws IOException, InterruptedException {
+    private String buildRelease(String commit) throws IOException, InterruptedException {
         String archive = directory.resolve("release.tar").toString();
-        List<String> export = new ArrayList<>(List.of("git", "archive", "-o", archive, RELEASE));
-        MODULES.forEach(module -> export.add(module + "/src/main"));
-        assertThat(run(export.toArray(String[]::new))).isZero();
+        assertThat(run("git", "archive", "-o", archive, commit, "*/src/main/*", ":!bench"))
+                .isZero();
         assertThat(run("tar", "-xf", archive, "-C", directory.toString())).isZero();
 
         String libraries = Stream.of(ProgramLab.CURRENT.split(File.pathSeparator))
