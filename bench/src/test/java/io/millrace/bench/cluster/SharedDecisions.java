@@ -32,7 +32,7 @@ final class SharedDecisions {
         return configuration.replace("pools:\n", POOL) + "  overrides: shared\n";
     }
 
-    /** The primary zone is ready again at the end, so a node that joins later can only learn of the hold from a peer. */
+    /** The primary zone ends up ready, so a node that joins later can only learn of the hold from a peer. */
     void makeOn(int host) {
         post(host, "/pools/app/zones/a", "{\"state\": \"maintenance\"}");
         await(host, "/overrides", body -> body.contains("\"tier\""));

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Operates a {@link StatefulNode} through its admin API until it has stored every kind of data, and keeps its files. */
+/** Operates a {@link StatefulNode} through its admin API until it has every kind of data, and keeps its files. */
 final class StoredDataRecorder {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofMinutes(1);
