@@ -2,11 +2,16 @@ package io.millrace.healthcheck.command;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -34,7 +39,10 @@ final class ProcessTree {
      * of its own (setsid) would hold such orphans together, but not one that calls setsid itself, as every daemon does, and
      * signals to groups need another program to send them. The environment is inherited by all of them, so each run puts a
      * random word into it and looks for it in /proc/PID/environ. Who wipes that out, or changes to another user, escapes, and
-     * does so on purpose. Parents are followed as well: for systems without /proc.
+     * does so on purpose. Parents are followed as well, for a child with an empty environment and for systems without /proc.
+     *
+     * Process.descendants() is only the fallback: it starts again for as long as the number of processes grows, so it may not
+     * return while a program keeps forking.
      *
      * Killing repeats until a look finds nobody, because a process may fork while it is looked for. A ProcessHandle knows when
      * its process began, so a number that was given to somebody else meanwhile is not killed.
@@ -43,11 +51,14 @@ final class ProcessTree {
 
     /** Kills them all. Returns whether the last look found nobody alive. */
     static boolean kill(Process process, String cookie) {
+        boolean emptyBefore = false;
         for (int look = 0; look < MAX_LOOKS; look++) {
             Set<ProcessHandle> found = alive(process, cookie);
-            if (found.isEmpty()) {
+            // A process shows no environment during its exec, so one empty look is not enough.
+            if (found.isEmpty() && emptyBefore) {
                 return true;
             }
+            emptyBefore = found.isEmpty();
             found.forEach(ProcessHandle::destroyForcibly);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -59,15 +70,31 @@ final class ProcessTree {
         if (process.isAlive()) {
             found.add(process.toHandle());
         }
-        process.descendants().forEach(found::add);
-        try (Stream<Path> entries = Files.list(PROC)) {
-            entries.map(entry -> entry.getFileName().toString())
-                    .filter(ProcessTree::isNumber)
-                    .forEach(pid -> ProcessHandle.of(Long.parseLong(pid))
-                            .filter(handle -> carries(pid, cookie))
-                            .ifPresent(found::add));
-        } catch (IOException | UncheckedIOException ignored) {
+        String[] entries = PROC.toFile().list();
+        if (entries == null || entries.length == 0) {
             // No /proc here, or no descriptor left to read it: those found by their parents must do.
+            process.descendants().forEach(found::add);
+            return found;
+        }
+        Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
+        Stream.of(entries)
+                .filter(ProcessTree::isNumber)
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+                .forEach(handle -> {
+                    handle.parent()
+                            .ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
+                                    .add(handle));
+                    if (carries(Long.toString(handle.pid()), cookie)) {
+                        found.add(handle);
+                    }
+                });
+        Deque<ProcessHandle> parents = new ArrayDeque<>(List.of(process.toHandle()));
+        while (!parents.isEmpty()) {
+            List<ProcessHandle> next = children.remove(parents.remove());
+            if (next != null) {
+                found.addAll(next);
+                parents.addAll(next);
+            }
         }
         return found;
     }

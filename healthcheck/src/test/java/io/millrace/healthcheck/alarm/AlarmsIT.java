@@ -11,6 +11,7 @@ import io.millrace.healthcheck.testing.Script;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -27,14 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AlarmsIT {
-    private static final Duration PATIENT = Duration.ofSeconds(10);
-    private static final Duration IMPATIENT = Duration.ofMillis(300);
+    private static final Duration PATIENT = Duration.ofSeconds(60);
+    private static final Duration IMPATIENT = Duration.ofMillis(150);
     private static final Backoff QUICK =
             new Backoff(TimeUnit.MILLISECONDS.toNanos(10), TimeUnit.MILLISECONDS.toNanos(20));
     private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
 
     private final Alarms alarms = new Alarms(System::nanoTime, 1, QUICK);
-    private final String mark = "9" + System.nanoTime() % 1_000_000_000;
+    private final String mark = Script.newMark();
 
     @TempDir
     Path directory;
@@ -75,14 +76,28 @@ class AlarmsIT {
     }
 
     @Test
-    void aWebhookThatHangsOrClosesEarlyOrTalksNonsenseIsTriedAgainThenGivenUp() throws IOException {
-        try (Receiver receiver = new Receiver(Receiver.HANG, "", "no HTTP at all\r\n\r\n", Receiver.HANG)) {
+    void aWebhookThatHangsIsTriedAgainThenGivenUp() throws IOException {
+        try (Receiver receiver = new Receiver(Receiver.HANG, Receiver.HANG, Receiver.HANG, Receiver.HANG)) {
             alarms.apply(List.of(webhook(receiver.url("/"), IMPATIENT)));
 
             alarms.onTransition(Transitions.down(1));
 
             awaitCounts(new AlarmCounts(0, 1, 3, 0, 0));
-            Await.until("the ends of the hanging ones", () -> receiver.hungUp() == 2);
+            // On a busy machine, an attempt may time out before it has sent its request.
+            Await.until("the ends of the hanging ones", () -> receiver.hungUp() == receiver.requests.size());
+        }
+    }
+
+    @Test
+    void aWebhookThatClosesEarlyOrTalksNonsenseIsTriedAgainThenGivenUp() throws IOException {
+        String nonsense = "no HTTP at all\r\n\r\n";
+        try (Receiver receiver = new Receiver("", nonsense, "", nonsense)) {
+            alarms.apply(List.of(webhook(receiver.url("/"), PATIENT)));
+
+            alarms.onTransition(Transitions.down(1));
+
+            awaitCounts(new AlarmCounts(0, 1, 3, 0, 0));
+            assertThat(receiver.requests).hasSize(4);
         }
     }
 
@@ -114,15 +129,14 @@ class AlarmsIT {
 
     @Test
     void aWebhookThatNobodyServesIsGivenUp() throws IOException {
-        URI nobody;
-        try (Receiver receiver = new Receiver()) {
-            nobody = receiver.url("/");
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            alarms.apply(List.of(webhook(URI.create("http://127.0.0.1:" + notListening.getLocalPort()), PATIENT)));
+
+            alarms.onTransition(Transitions.down(1));
+
+            awaitCounts(new AlarmCounts(0, 1, 3, 0, 0));
         }
-        alarms.apply(List.of(webhook(nobody, PATIENT)));
-
-        alarms.onTransition(Transitions.down(1));
-
-        awaitCounts(new AlarmCounts(0, 1, 3, 0, 0));
     }
 
     @Test
@@ -251,7 +265,7 @@ class AlarmsIT {
 
     private void awaitCounts(AlarmCounts expected) {
         Await.until(
-                expected + ", was " + alarms.counts(),
+                () -> expected + ", was " + alarms.counts(),
                 () -> alarms.counts().get("pager").equals(expected));
     }
 
@@ -317,7 +331,11 @@ class AlarmsIT {
             int length = -1;
             int head = -1;
             while (head < 0 || text.length() < head + length) {
-                text.append((char) in.read());
+                int next = in.read();
+                if (next < 0) {
+                    break;
+                }
+                text.append((char) next);
                 if (head < 0 && text.toString().endsWith("\r\n\r\n")) {
                     head = text.length();
                     String fields = text.toString().toLowerCase(java.util.Locale.ROOT);

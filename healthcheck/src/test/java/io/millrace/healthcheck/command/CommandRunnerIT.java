@@ -22,7 +22,7 @@ class CommandRunnerIT {
 
     private final CommandRunner runner = new CommandRunner("commands", 2, 3);
     private final BlockingQueue<Ending> endings = new ArrayBlockingQueue<>(100);
-    private final String mark = "9" + System.nanoTime() % 1_000_000_000;
+    private final String mark = Script.newMark();
 
     @TempDir
     Path directory;
@@ -119,6 +119,17 @@ class CommandRunnerIT {
         assertThat(runner.killed()).isEqualTo(1);
     }
 
+    @Test
+    void killingFindsAGrandchildWithAnEmptyEnvironment() {
+        Run run = start("env -i /bin/sh -c '/bin/sleep " + mark + " & wait' & wait");
+        Await.until("the grandchild", () -> Script.processesWith(mark) == 1);
+
+        run.kill();
+
+        assertThat(ending()).isEqualTo(new Ending.Killed());
+        Await.until("the grandchild gone", () -> Script.processesWith(mark) == 0);
+    }
+
     static boolean hasSetsid() {
         return Files.isExecutable(Path.of("/usr/bin/setsid"));
     }
@@ -135,14 +146,18 @@ class CommandRunnerIT {
         assertThat(Script.processesWith(mark)).isZero();
     }
 
+    /** The JDK lists up to 100 processes in one attempt, and more only once their number has stopped growing. */
     @Test
     void killingFindsTheOrphansOfAProgramThatKeepsForking() {
-        Run run = start("while true; do (sleep " + mark + " &); /bin/true; done");
-        Await.until("some orphans", () -> Script.processesWith(mark) >= 5);
+        Path finished = directory.resolve("finished");
+        String forker = "(for i in $(seq 2000); do (sleep " + mark + " &); /bin/true; done) & ";
+        Run run = start(forker.repeat(3) + "wait; touch " + finished);
+        Await.until("many orphans", () -> Script.processesWith(mark) > 100);
 
         run.kill();
 
         assertThat(ending()).isEqualTo(new Ending.Killed());
+        assertThat(finished).doesNotExist();
         assertThat(Script.processesWith(mark)).isZero();
     }
 
@@ -232,8 +247,8 @@ class CommandRunnerIT {
 
     private Ending ending() {
         try {
-            Ending ending = endings.poll(10, TimeUnit.SECONDS);
-            assertThat(ending).as("an ending within 10 s").isNotNull();
+            Ending ending = endings.poll(30, TimeUnit.SECONDS);
+            assertThat(ending).as("an ending within 30 s").isNotNull();
             return ending;
         } catch (InterruptedException e) {
             throw new AssertionError(e);

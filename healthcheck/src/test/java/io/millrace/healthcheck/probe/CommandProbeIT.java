@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CommandProbeIT {
     private final ProbeHarness harness = new ProbeHarness();
-    private final String mark = "9" + System.nanoTime() % 1_000_000_000;
+    private final String mark = Script.newMark();
 
     @TempDir
     Path directory;

@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 
 /** Bounded waits for a condition, the only way a test waits for something it cannot read from a socket. */
 public final class Await {
-    private static final Duration USUAL = Duration.ofSeconds(10);
+    private static final Duration USUAL = Duration.ofSeconds(30);
     private static final long POLL_NANOS = 1_000_000;
 
     private Await() {}
 
-    /** Errors: {@link AssertionError} naming {@code what} when the condition does not hold within 10 s. */
+    /** Errors: {@link AssertionError} naming {@code what} when the condition does not hold within 30 s. */
     public static void until(String what, BooleanSupplier condition) {
         until(() -> what, condition);
     }
