@@ -1,6 +1,7 @@
 package io.millrace.gtm;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 /** Keeps the module a library with one-way package dependencies, and its answers free of clocks and I/O. */
 @AnalyzeClasses(packages = "io.millrace.gtm", importOptions = DoNotIncludeTests.class)
@@ -71,6 +73,25 @@ class ArchitectureTest {
                 JavaClass target = dependency.getTargetClass().getBaseComponentType();
                 return target.getPackageName().startsWith(ROOT) && position(target) < position(type);
             });
+        }
+    }
+
+    /** A rule about a package that was renamed or removed would check nothing. */
+    @ArchTest
+    static void everyListedPackageExists(JavaClasses classes) {
+        List<String> packages =
+                classes.stream().map(JavaClass::getPackageName).distinct().toList();
+        assertThat(packages).containsAll(ORDER.stream().map(name -> ROOT + name).toList());
+        assertThat(PURE).allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
+    }
+
+    @Test
+    void everyListedMethodExists() throws ClassNotFoundException {
+        for (String member : CLOCKS_AND_RANDOMNESS) {
+            int dot = member.lastIndexOf('.');
+            assertThat(Class.forName(member.substring(0, dot)).getMethods())
+                    .as(member)
+                    .anyMatch(method -> method.getName().equals(member.substring(dot + 1)));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.healthcheck;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.SimpleConditionEvent.violated;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -115,6 +117,25 @@ class ArchitectureTest {
                     "is one of " + CLOCKS_AND_CHANCE,
                     access -> CLOCKS_AND_CHANCE.contains(access.getTargetOwner().getName() + "."
                             + access.getTarget().getName())));
+
+    /** A rule about a package that was renamed or removed would check nothing. */
+    @ArchTest
+    static void everyListedPackageExists(JavaClasses classes) {
+        List<String> packages =
+                classes.stream().map(JavaClass::getPackageName).distinct().toList();
+        assertThat(packages).containsAll(ORDER.stream().map(name -> ROOT + name).toList());
+        assertThat(PURE).allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
+    }
+
+    @Test
+    void everyListedMethodExists() throws ClassNotFoundException {
+        for (String member : CLOCKS_AND_CHANCE) {
+            int dot = member.lastIndexOf('.');
+            assertThat(Class.forName(member.substring(0, dot)).getMethods())
+                    .as(member)
+                    .anyMatch(method -> method.getName().equals(member.substring(dot + 1)));
+        }
+    }
 
     @Test
     void everyPackageSaysWhatItIs() throws IOException {

@@ -3,6 +3,7 @@ package io.millrace.sessionsync;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.SimpleConditionEvent.violated;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -90,6 +92,25 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesKnowOnlyThoseBehindThem =
             classes().that().doNotHaveSimpleName("package-info").should(knowOnlyPackagesBehindTheirOwn());
+
+    /** A rule about a package that was renamed or removed would check nothing. */
+    @ArchTest
+    static void everyListedPackageExists(JavaClasses classes) {
+        List<String> packages =
+                classes.stream().map(JavaClass::getPackageName).distinct().toList();
+        assertThat(packages).containsAll(ORDER.stream().map(name -> ROOT + name).toList());
+        assertThat(classes).as(ENGINE).anyMatch(resideInAPackage(ENGINE));
+    }
+
+    @Test
+    void everyListedMethodExists() throws ClassNotFoundException {
+        for (String member : CLOCKS_AND_CHANCE) {
+            int dot = member.lastIndexOf('.');
+            assertThat(Class.forName(member.substring(0, dot)).getMethods())
+                    .as(member)
+                    .anyMatch(method -> method.getName().equals(member.substring(dot + 1)));
+        }
+    }
 
     @Test
     void everyPackageSaysWhatItIs() throws IOException {

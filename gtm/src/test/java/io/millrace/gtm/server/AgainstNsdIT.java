@@ -36,8 +36,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Gives NSD and our server the same seeded random zone, and compares their answers to random queries. */
-@Tag("lab")
 @Timeout(120)
+@Tag("conformance")
 class AgainstNsdIT {
 
     private static final Path NSD = Path.of("/usr/sbin/nsd");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the server with dig and dnsviz. */
-@Tag("lab")
+@Tag("conformance")
 class ConformanceIT {
 
     private static final DnsServer SERVER = new DnsServer(1, true);

@@ -14,13 +14,16 @@ import org.junit.jupiter.api.Test;
 
 class LinkMonitorTest {
 
-    private static final int SEEDS = 12;
-
     private final LinkRig rig = new LinkRig(1);
+
+    /** Six seeds cover each combination of the timeout and the kind of failure. */
+    int seeds() {
+        return 6;
+    }
 
     @Test
     void aSilentLineLosesItsNewConnectionsWithinHalfASecondWhateverTheTimeout() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             LinkRig each = new LinkRig(seed).apply(100, seed % 2 == 0 ? 100 : 1000);
             each.run(200 + 15 * seed);
             assertThat(each.active(1)).containsOnly("one", "two");
@@ -34,7 +37,7 @@ class LinkMonitorTest {
 
     @Test
     void theBackupTakesOverWithinHalfASecondWhateverTheTimeout() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             LinkRig each = new LinkRig(seed).apply(100, 1000);
             each.run(200 + 15 * seed);
             each.deadLinks.addAll(Set.of("one", "two"));
@@ -48,7 +51,7 @@ class LinkMonitorTest {
 
     @Test
     void oneLostProbeOnEachLineDoesNotMoveTrafficToTheBackup() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             LinkRig each = new LinkRig(seed).apply(100, 1000);
             each.run(200 + 15 * seed);
             each.deadLinks.addAll(Set.of("one", "two"));
@@ -87,7 +90,7 @@ class LinkMonitorTest {
 
     @Test
     void noEndpointIsDownWhileSomeLinkWorksHoweverTheLinksTakeTurns() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             LinkRig each = new LinkRig(seed).apply(100, 100);
             for (int turn = 0; turn < 6; turn++) {
@@ -101,7 +104,7 @@ class LinkMonitorTest {
 
     @Test
     void endpointsThatDieAndReturnNeverMakeALinkDown() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             LinkRig each = new LinkRig(seed).apply(seed % 3 == 0 ? 2000 : 100, 100);
             Set<Integer> dead = seed % 2 == 0 ? each.silentEndpoints : each.refusingEndpoints;

@@ -83,11 +83,13 @@ final class NameServer implements AutoCloseable {
     }
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final ResolverLoop client;
     private final Channel udp;
     private volatile Mind mind;
     private volatile Mind mindForEdns;
 
-    NameServer(Mind mind) {
+    NameServer(ResolverLoop client, Mind mind) {
+        this.client = client;
         this.mind = mind;
         udp = bindBoth();
     }
@@ -175,9 +177,12 @@ final class NameServer implements AutoCloseable {
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
             Reply reply = replyOrNull(query, false);
-            if (reply != null && reply.garbage() != null) {
+            if (reply == null) {
+                client.timeOutQueries();
+            } else if (reply.garbage() != null) {
                 context.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(reply.garbage()), query.sender()));
-            } else if (reply != null) {
+                client.timeOutQueries();
+            } else {
                 context.writeAndFlush(filled(
                         new DatagramDnsResponse(query.recipient(), query.sender(), query.id(), DnsOpCode.QUERY),
                         query,

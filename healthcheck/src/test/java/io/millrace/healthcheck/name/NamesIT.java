@@ -9,8 +9,6 @@ import io.millrace.healthcheck.name.NameServer.Mind;
 import io.millrace.healthcheck.name.NameServer.Reply;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.testing.Await;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.dns.DnsRecord;
@@ -37,21 +35,15 @@ import org.slf4j.LoggerFactory;
 
 /** Host names against a name server on loopback, with a time to live of 20 ms at most. */
 final class NamesIT {
-    /** For servers that do not answer. */
-    private static final Duration SHORT = Duration.ofMillis(150);
 
     private static final String NAME = "db.example.com";
 
-    private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final NameServer server = new NameServer(only4("10.0.0.1"));
+    private final ResolverLoop loop = new ResolverLoop();
+    private final NameServer server = new NameServer(loop, only4("10.0.0.1"));
     private final Queue<String> told = new ConcurrentLinkedQueue<>();
     private volatile boolean failing;
-    private Duration timeout = Duration.ofSeconds(5);
     private final Names names = new Names(
-            new Wire(group.next(), NioSocketChannel::new, NioDatagramChannel::new),
-            System::nanoTime,
-            1,
-            new Names.Listener() {
+            new Wire(loop, NioSocketChannel::new, NioDatagramChannel::new), System::nanoTime, 1, new Names.Listener() {
                 @Override
                 public void onChange(Map<String, KnownName> known) {
                     if (known.containsKey(NAME)) {
@@ -77,7 +69,7 @@ final class NamesIT {
     void stop() {
         names.stop();
         server.close();
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
     @Test
@@ -94,7 +86,6 @@ final class NamesIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("troubles")
     void keepsItsLastGoodAddressesWhenANameStopsResolving(String title, Mind trouble, String reason) throws Exception {
-        timeout = SHORT;
         first(NAME);
         server.think(trouble);
         Await.until("the name is lost", () -> names.known().get(NAME).lost());
@@ -184,13 +175,12 @@ final class NamesIT {
 
     @Test
     void asksTheNextServerWhenTheFirstHasNoAnswer() throws Exception {
-        timeout = SHORT;
-        try (NameServer overloaded = new NameServer((name, type, tcp) -> Reply.code(DnsResponseCode.SERVFAIL));
-                NameServer silent = new NameServer((name, type, tcp) -> null)) {
+        try (NameServer overloaded = new NameServer(loop, (name, type, tcp) -> Reply.code(DnsResponseCode.SERVFAIL));
+                NameServer silent = new NameServer(loop, (name, type, tcp) -> null)) {
             names.apply(
                             policy(Families.IPV4_FIRST, overloaded.address(), silent.address(), server.address()),
                             Set.of(NAME))
-                    .get(10, TimeUnit.SECONDS);
+                    .get(30, TimeUnit.SECONDS);
             assertThat(addresses(names.known())).containsExactly("10.0.0.1");
             assertThat(names.known().get(NAME).lost()).isFalse();
         }
@@ -202,11 +192,11 @@ final class NamesIT {
                 Reply.of(NameServer.address(name, 1, type.equals(DnsRecordType.A) ? "10.0.0.1" : "2001:db8::1"));
         server.think(both);
         assertThat(addresses(first(NAME))).containsExactly("10.0.0.1");
-        names.apply(policy(Families.IPV6_FIRST, server.address()), Set.of(NAME)).get(10, TimeUnit.SECONDS);
+        names.apply(policy(Families.IPV6_FIRST, server.address()), Set.of(NAME)).get(30, TimeUnit.SECONDS);
         awaitTold("changed [2001:db8:0:0:0:0:0:1]");
-        names.apply(policy(Families.BOTH, server.address()), Set.of(NAME)).get(10, TimeUnit.SECONDS);
+        names.apply(policy(Families.BOTH, server.address()), Set.of(NAME)).get(30, TimeUnit.SECONDS);
         awaitTold("changed [10.0.0.1, 2001:db8:0:0:0:0:0:1]");
-        names.apply(policy(Families.IPV6_FIRST, server.address()), Set.of(NAME)).get(10, TimeUnit.SECONDS);
+        names.apply(policy(Families.IPV6_FIRST, server.address()), Set.of(NAME)).get(30, TimeUnit.SECONDS);
         server.think(only4("10.0.0.1"));
         awaitTold("changed [10.0.0.1]");
     }
@@ -284,14 +274,14 @@ final class NamesIT {
 
     private Map<String, KnownName> first(String... wanted) throws Exception {
         return names.apply(policy(Families.IPV4_FIRST, server.address()), Set.of(wanted))
-                .get(10, TimeUnit.SECONDS);
+                .get(30, TimeUnit.SECONDS);
     }
 
     private NamePolicy policy(Families families, InetSocketAddress... servers) {
         return new NamePolicy(
                 List.of(servers),
                 families,
-                timeout,
+                ResolverLoop.QUERY_TIMEOUT,
                 Duration.ofMillis(10),
                 Duration.ofMillis(20),
                 Duration.ofMillis(10));

@@ -7,8 +7,6 @@ import io.millrace.healthcheck.name.NameServer.Mind;
 import io.millrace.healthcheck.name.NameServer.Reply;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.testing.Await;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.dns.DnsRecord;
@@ -40,17 +38,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Search lists, faulty name servers and early lookups. No TTL ends during a test, and the system files are private. */
 final class ResolutionIT {
-    private static final Duration SHORT = Duration.ofMillis(300);
     private static final String IPV6 = "2001:db8:0:0:0:0:0:1";
     private static final Reply SERVFAIL = Reply.code(DnsResponseCode.SERVFAIL);
 
-    private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final ResolverLoop loop = new ResolverLoop();
     private final Map<String, List<String>> zone = new ConcurrentHashMap<>();
     private final Queue<String> queries = new ConcurrentLinkedQueue<>();
-    private final NameServer server = new NameServer(this::fromZone);
+    private final NameServer server = new NameServer(loop, this::fromZone);
     private final AtomicLong clock = new AtomicLong();
     private List<InetSocketAddress> servers = List.of(server.address());
-    private Duration timeout = Duration.ofSeconds(5);
     private Duration negativeTtl = Duration.ofMinutes(10);
     private Duration hold = Duration.ZERO;
     private Path resolvConf;
@@ -61,7 +57,7 @@ final class ResolutionIT {
     void start(@TempDir Path directory) throws IOException {
         resolvConf = Files.writeString(directory.resolve("resolv.conf"), "search one.test two.test\noptions ndots:5\n");
         hosts = directory.resolve("hosts");
-        Wire wire = new Wire(group.next(), NioSocketChannel::new, NioDatagramChannel::new);
+        Wire wire = new Wire(loop, NioSocketChannel::new, NioDatagramChannel::new);
         names = new Names(wire, clock::get, 1, new NoListener(), new SystemFiles(resolvConf, hosts));
     }
 
@@ -69,7 +65,7 @@ final class ResolutionIT {
     void stop() {
         names.stop();
         server.close();
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
     @Test
@@ -133,7 +129,7 @@ final class ResolutionIT {
     @MethodSource("unhelpfulReplies")
     void asksTheNextServerAfter(Reply reply) throws Exception {
         zone.put("api", List.of("10.0.0.1"));
-        try (NameServer first = new NameServer((name, type, tcp) -> reply)) {
+        try (NameServer first = new NameServer(loop, (name, type, tcp) -> reply)) {
             servers = List.of(first.address(), server.address());
             assertThat(resolve("api")).containsExactly("10.0.0.1");
         }
@@ -161,10 +157,9 @@ final class ResolutionIT {
 
     @Test
     void waitsForADeadServerOnceInASearch() throws Exception {
-        timeout = SHORT;
         zone.put("api.two.test", List.of("10.0.0.2"));
         Queue<String> unanswered = new ConcurrentLinkedQueue<>();
-        try (NameServer dead = new NameServer((name, type, tcp) -> {
+        try (NameServer dead = new NameServer(loop, (name, type, tcp) -> {
             unanswered.add(name);
             return null;
         })) {
@@ -179,7 +174,7 @@ final class ResolutionIT {
         zone.put("api.one.test", List.of("10.0.0.1"));
         server.think((name, type, tcp) ->
                 name.equals("api") ? Reply.code(DnsResponseCode.REFUSED) : fromZone(name, type, tcp));
-        try (NameServer outside = new NameServer((name, type, tcp) -> Reply.code(DnsResponseCode.NXDOMAIN))) {
+        try (NameServer outside = new NameServer(loop, (name, type, tcp) -> Reply.code(DnsResponseCode.NXDOMAIN))) {
             servers = List.of(server.address(), outside.address());
             assertThat(resolve("api")).containsExactly("10.0.0.1");
         }
@@ -188,7 +183,6 @@ final class ResolutionIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void asksWithoutEdnsWhereItIsRejectedOrDropped(boolean dropped) throws Exception {
-        timeout = dropped ? SHORT : timeout;
         zone.put("api", List.of("10.0.0.1"));
         server.thinkOfEdns((name, type, tcp) -> dropped ? null : Reply.code(DnsResponseCode.FORMERR));
         assertThat(resolve("api")).containsExactly("10.0.0.1");
@@ -196,7 +190,6 @@ final class ResolutionIT {
 
     @Test
     void waitsForDroppedAaaaQueriesOnceInASearch() throws Exception {
-        timeout = SHORT;
         zone.put("api.two.test", List.of("10.0.0.2"));
         Queue<String> dropped = new ConcurrentLinkedQueue<>();
         server.think((name, type, tcp) -> {
@@ -253,7 +246,7 @@ final class ResolutionIT {
         resolve("api");
         zone.put("api", List.of("10.0.0.2"));
         IntStream.range(0, 100).forEach(i -> names.refresh(Set.of("api", "unknown")));
-        group.next().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).sync();
+        loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).sync();
         assertThat(names.counters().lookups().sum()).isOne();
         clock.addAndGet(negativeTtl.toNanos());
         names.refresh(Set.of("api"));
@@ -306,13 +299,13 @@ final class ResolutionIT {
         NamePolicy policy = new NamePolicy(
                 servers,
                 Families.IPV4_FIRST,
-                timeout,
+                ResolverLoop.QUERY_TIMEOUT,
                 Duration.ofMillis(10),
                 Duration.ofHours(1),
                 negativeTtl,
                 null,
                 hold);
-        return texts(names.apply(policy, Set.of(name)).get(10, TimeUnit.SECONDS).get(name));
+        return texts(names.apply(policy, Set.of(name)).get(30, TimeUnit.SECONDS).get(name));
     }
 
     private List<String> addresses(String name) {

@@ -22,13 +22,13 @@ class OutlierSimulationTest {
 
     @Test
     void theCapAndTheLastOneThatServesAreKeptAndAllReturnOnceGood() {
-        replay(0, 500);
+        replay(0, 100);
     }
 
     @Test
-    @Tag("lab")
+    @Tag("soak")
     void theSameHoldsInThousandsOfHistories() {
-        replay(500, 5_000);
+        replay(100, 5_000);
     }
 
     private static void replay(int firstSeed, int endSeed) {

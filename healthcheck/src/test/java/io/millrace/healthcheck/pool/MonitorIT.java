@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,8 +37,9 @@ class MonitorIT {
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final Prober prober = (probe, target, listener) -> passing(listener);
+    private volatile LongSupplier nanoClock = System::nanoTime;
     private final Monitor monitor =
-            new Monitor(new Wire(loop, null, null), prober, System::nanoTime, () -> Instant.EPOCH, 1, 100);
+            new Monitor(new Wire(loop, null, null), prober, () -> nanoClock.getAsLong(), () -> Instant.EPOCH, 1, 100);
 
     @AfterEach
     void stop() {
@@ -96,10 +99,16 @@ class MonitorIT {
                 "all to tier 0",
                 () -> routing.get().mode() == Mode.NORMAL
                         && routing.get().lanes().get(0).tier() == 0);
-        assertTrue(members.get(0).passOver().failed(System.nanoTime()));
+        // With the clock stopped, no probe becomes due and the connect backoff does not end.
+        long nowNanos = System.nanoTime();
+        nanoClock = () -> nowNanos;
+        assertTrue(members.get(0).passOver().failed(nowNanos));
         members.get(0).traffic().raise(News.PASSED_OVER);
+        // Once the loop has taken the news, only the gap between two decisions passes.
+        loop.submit(() -> {}).syncUninterruptibly();
+        nanoClock = () -> nowNanos + 2 * PoolHealth.GAP_NANOS;
         Await.until("tier 1", () -> routing.get().lanes().get(0).tier() == 1);
-        assertEquals(1, monitor.journal().count(Kind.FAILOVER));
+        Await.until("one failover", () -> monitor.journal().count(Kind.FAILOVER) == 1);
     }
 
     @Test
@@ -135,7 +144,8 @@ class MonitorIT {
                     }
                 }));
         for (Thread thread : threads) {
-            thread.join(TimeUnit.SECONDS.toMillis(20));
+            thread.join(TimeUnit.SECONDS.toMillis(60));
+            assertFalse(thread.isAlive());
         }
         assertEquals(List.of(), List.copyOf(failures));
         monitor.apply(List.of(new WatchedPool(plan(members), routing::set, null)));

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -40,12 +41,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietTransitions.class)
 class PoolHealthSimulationTest {
 
-    private static final int HISTORIES = 1_000;
     private static final int STEPS = 25;
 
     @Test
     void routingMakesSenseWhateverHappensAndComesToRest() {
-        for (long seed = 1; seed <= HISTORIES; seed++) {
+        replay(200);
+    }
+
+    @Test
+    @Tag("soak")
+    void theSameHoldsInAThousandHistories() {
+        replay(1_000);
+    }
+
+    private static void replay(int histories) {
+        for (long seed = 1; seed <= histories; seed++) {
             History history = new History(seed);
             try {
                 history.live();

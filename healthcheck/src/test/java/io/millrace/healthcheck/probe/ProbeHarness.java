@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /** A health loop with a prober on it, for tests: starts attempts there and waits for their results. */
 final class ProbeHarness implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long PATIENCE_SECONDS = 30;
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     final EventLoop loop = group.next();

@@ -37,7 +37,10 @@ class TcpProbeIT {
 
     @Test
     void failsAsRefusedWhereNobodyListens() throws IOException {
-        assertThat(harness.ask(TCP, target(closedPort()))).isEqualTo("FAIL L4 refused");
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            assertThat(harness.ask(TCP, target(notListening.getLocalPort()))).isEqualTo("FAIL L4 refused");
+        }
     }
 
     @Test
@@ -122,11 +125,5 @@ class TcpProbeIT {
 
     private static ServerSocket listening() throws IOException {
         return new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-    }
-
-    private static int closedPort() throws IOException {
-        try (ServerSocket server = listening()) {
-            return server.getLocalPort();
-        }
     }
 }

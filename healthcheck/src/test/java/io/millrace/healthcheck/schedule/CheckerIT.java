@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class CheckerIT {
 
     private static final CheckTiming QUICK = new CheckTiming(
-            Duration.ofMillis(100), Duration.ofMillis(500), 2, 2, 0, Duration.ofMillis(50), Duration.ofMillis(200));
+            Duration.ofMillis(100), Duration.ofMillis(200), 2, 2, 0, Duration.ofMillis(50), Duration.ofMillis(200));
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();

@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,8 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class VerdictTest {
-
-    private static final int LONGEST_HISTORY = 7;
 
     private static final Map<Outcome, ProbeResult> RESULTS = new EnumMap<>(Outcome.class);
 
@@ -61,14 +60,24 @@ class VerdictTest {
 
     @Test
     void agreesWithTheNaiveModelOnEveryShortHistory() {
+        compareEveryHistory(6);
+    }
+
+    @Test
+    @Tag("soak")
+    void agreesWithTheNaiveModelOnEveryLongerHistory() {
+        compareEveryHistory(7);
+    }
+
+    private static void compareEveryHistory(int length) {
         Outcome[] outcomes = Outcome.values();
-        int histories = (int) Math.pow(outcomes.length, LONGEST_HISTORY);
+        int histories = (int) Math.pow(outcomes.length, length);
         for (Health inherited : Health.values()) {
             for (int rise = 1; rise <= 3; rise++) {
                 for (int fall = 1; fall <= 3; fall++) {
                     for (int history = 0; history < histories; history++) {
-                        List<Outcome> results = new ArrayList<>(LONGEST_HISTORY);
-                        for (int i = 0, rest = history; i < LONGEST_HISTORY; i++, rest /= outcomes.length) {
+                        List<Outcome> results = new ArrayList<>(length);
+                        for (int i = 0, rest = history; i < length; i++, rest /= outcomes.length) {
                             results.add(outcomes[rest % outcomes.length]);
                         }
                         compareInOrder(inherited, rise, fall, results);

@@ -20,8 +20,8 @@ class CompanionTest {
             }
             return new InetAddress[0];
         });
-        EngineSettings settings =
-                new EngineSettings("test", new Member("node", 1), LiveNode.free(), LiveNode.QUICK, null, socket -> {});
+        EngineSettings settings = new EngineSettings(
+                "test", new Member("node", 1), LiveNode.free(), LiveNode.FOUNDING, null, socket -> {});
         EngineCounters counters = new EngineCounters();
         try (JGroupsCluster cluster = new JGroupsCluster(settings, List.of(), new Mailbox(counters), counters);
                 Companion companion = new Companion(cluster, seeds, 100)) {

@@ -105,7 +105,7 @@ class HostileMemberIT {
         Await.until(node::ready, node::seen);
         InetSocketAddress address = LiveNode.free();
         EngineSettings settings =
-                new EngineSettings("test", new Member("hostile", 7), address, LiveNode.QUICK, null, socket -> {});
+                new EngineSettings("test", new Member("hostile", 7), address, LiveNode.JOINING, null, socket -> {});
         EngineCounters counters = new EngineCounters();
         Stack stack = new Stack(settings, new PeerSockets(null, 10_000, settings.tuning(), counters), counters);
         hostile = new JChannel(stack.protocols(List.of(node.address)));

@@ -26,8 +26,11 @@ final class LiveNode implements AutoCloseable {
     private static final AtomicLong INCARNATIONS = new AtomicLong(System.nanoTime());
     private static final int TABLE = 1;
 
-    /** As quick as is safe on a machine with other things to do. */
-    static final Detection QUICK = new Detection(1_000, 250, 200, 400, 150);
+    /** For a node that finds nobody and starts a cluster soon. No stall of the machine makes it suspect a member. */
+    static final Detection FOUNDING = new Detection(60_000, 250, 200, 400, 150);
+
+    /** For a node whose first peer is running. It does not start a cluster of its own because that peer is slow. */
+    static final Detection JOINING = new Detection(60_000, 250, 200, 400, 5_000);
 
     final Member member;
     final InetSocketAddress address;
@@ -58,8 +61,9 @@ final class LiveNode implements AutoCloseable {
                 TimeUnit.SECONDS.toNanos(1),
                 TimeUnit.SECONDS.toNanos(15),
                 member.incarnation());
+        boolean founding = peers.isEmpty() || peers.iterator().next().equals(address);
         replication = Replication.start(
-                new EngineSettings("test", member, address, QUICK, tls, tuned::add),
+                new EngineSettings("test", member, address, founding ? FOUNDING : JOINING, tls, tuned::add),
                 settings,
                 peers,
                 controls::add,

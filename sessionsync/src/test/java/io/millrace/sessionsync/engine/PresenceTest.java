@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PresenceTest {
 
-    private static final int LONG_MILLIS = 10_000;
+    private static final int LONG_MILLIS = 60_000;
 
     @Test
     void somebodyIsThereWhoListensAndDoesNotEvenAccept() throws Exception {

@@ -134,7 +134,7 @@ class RelaySimulationTest {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("soak")
     void nodesAgreeOverAnyConnectedLinksWithManySeeds() {
         withSeeds(100, RelaySimulationTest::changeLinksAtRandom);
     }

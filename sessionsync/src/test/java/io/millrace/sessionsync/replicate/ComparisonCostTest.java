@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Comparisons while sessions end: those of nearly every bucket that have ended are removed on one node, and not yet on the others. */
-@Tag("lab")
+@Tag("soak")
 class ComparisonCostTest {
 
     /* What a comparison every 5 s takes at most to begin, and to come to its end. */

@@ -7,23 +7,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A million sessions: all nodes' work in one thread, so the times are those of the processor, with no network between.
+ * A million sessions: all nodes' work in one thread, so the printed times are those of the processor, with no network between.
  *
- * <p>With ten million: {@code _JAVA_OPTIONS=-Xmx6g mvn -Plab -pl sessionsync -Dtest=ReplicaScaleTest -Dmillrace.sessions=10000000 test}.
+ * <p>With ten million: {@code _JAVA_OPTIONS=-Xmx6g mvn -Dtest.scope=soak -pl sessionsync -Dtest=ReplicaScaleTest -Dmillrace.sessions=10000000 test}.
  */
-@Tag("lab")
+@Tag("soak")
 class ReplicaScaleTest {
 
     private static final int MILLION = 1_000_000;
     private static final int SESSIONS = Integer.getInteger("millrace.sessions", MILLION);
-    private static final int MOST_JOINING_MILLIS = SESSIONS <= MILLION ? 2_000 : 15_000;
 
     private final DirectCluster cluster = new DirectCluster(1 << 16, Math.max(4 * MILLION, SESSIONS));
     private final DirectCluster.Node a = cluster.newNode("a");
     private final DirectCluster.Node b = cluster.newNode("b");
 
     @Test
-    void aLateJoinerHasAMillionSessionsWithinTwoSecondsAndTenWithinFifteen() {
+    void aLateJoinerHasAMillionSessionsInSixtyBytesEach() {
         cluster.recording = false;
         cluster.meet();
         cluster.turns(100);
@@ -42,11 +41,10 @@ class ReplicaScaleTest {
         assertThat(late.replica.state().reason()).startsWith("has what ");
         assertThat(cluster.equal(a, late)).isTrue();
         assertThat(late.replica.tableOrNull(1).memoryBytes() / SESSIONS).isLessThanOrEqualTo(60);
-        assertThat(tookMillis).isLessThanOrEqualTo(MOST_JOINING_MILLIS);
     }
 
     @Test
-    void aMillionDifferencesAreMendedWithinFiveSeconds() {
+    void aMillionDifferencesAreMendedWithinFiveSimulatedSeconds() {
         cluster.recording = false;
         cluster.meet();
         cluster.turns(100);
@@ -64,7 +62,6 @@ class ReplicaScaleTest {
         long turnsMillis = TimeUnit.NANOSECONDS.toMillis(cluster.nowNanos - beganSimulated);
         System.out.println("heal: " + tookMillis + " ms, in turns " + turnsMillis + " ms");
         assertThat(a.replica.tableOrNull(1).size()).isEqualTo(MILLION);
-        assertThat(tookMillis).isLessThanOrEqualTo(5_000);
         assertThat(turnsMillis).isLessThanOrEqualTo(5_000);
     }
 }

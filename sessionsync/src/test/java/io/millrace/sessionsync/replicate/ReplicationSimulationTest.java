@@ -35,12 +35,17 @@ class ReplicationSimulationTest {
 
     @Test
     void nodesAgreeWhateverHappened() {
-        for (long seed = 1; seed <= 100; seed++) {
+        runSeeds(15);
+    }
+
+    private static void runSeeds(int seeds) {
+        for (long seed = 1; seed <= seeds; seed++) {
             run(seed, 2 + (int) (seed % 5), 8_000);
         }
     }
 
     @Test
+    @Tag("lab")
     void sixtyFourNodesAgree() {
         run(64, 64, 2_000);
     }
@@ -82,11 +87,15 @@ class ReplicationSimulationTest {
 
     @Test
     void aNodeThatJoinsWhileOthersReloadIsReadyOnlyWithTheSessionsOfTheTableThatOnlySomeHave() {
+        runSeedsWithOneThatJoins(20);
+    }
+
+    private static void runSeedsWithOneThatJoins(int seeds) {
         int inTime = 0;
-        for (long seed = 1; seed <= 100; seed++) {
+        for (long seed = 1; seed <= seeds; seed++) {
             inTime += runWithOneThatJoins(seed) ? 1 : 0;
         }
-        assertThat(inTime).isGreaterThan(80);
+        assertThat(inTime).isGreaterThan(seeds * 4 / 5);
     }
 
     /* Whether it was ready before its time was over. */
@@ -139,21 +148,22 @@ class ReplicationSimulationTest {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("soak")
     void nodesOfThousandsOfSeedsAgree() {
+        runSeeds(100);
         LongStream.range(1_000, 3_000).parallel().forEach(seed -> run(seed, 2 + (int) (seed % 7), 15_000));
         LongStream.range(5_000, 5_008).parallel().forEach(seed -> run(seed, 16 + (int) (seed % 49), 8_000));
     }
 
     @Test
-    @Tag("lab")
+    @Tag("soak")
     void nodesThatJoinWithThousandsOfSeedsAreReadyOnlyWithAllSessions() {
+        runSeedsWithOneThatJoins(100);
         LongStream.range(1_000, 5_000).parallel().forEach(ReplicationSimulationTest::runWithOneThatJoins);
     }
 
     /** For a seed that failed: {@code -Dmillrace.seed=.. -Dmillrace.nodes=.. -Dmillrace.troubleMillis=..}. */
     @Test
-    @Tag("lab")
     void replay() {
         run(
                 Long.getLong("millrace.seed", 1),
@@ -163,14 +173,12 @@ class ReplicationSimulationTest {
 
     /** The same for a node that began cut off: {@code -Dmillrace.seed=..}. */
     @Test
-    @Tag("lab")
     void replayOfANodeCutOff() {
         runWithOneCutOff(Long.getLong("millrace.seed", 1));
     }
 
     /** The same for a node that joins: {@code -Dmillrace.seed=..}. */
     @Test
-    @Tag("lab")
     void replayOfANodeThatJoins() {
         runWithOneThatJoins(Long.getLong("millrace.seed", 1));
     }

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SessionReaderTest {
@@ -32,6 +33,12 @@ class SessionReaderTest {
     }
 
     @RepeatedTest(20)
+    @Tag("soak")
+    void findsEverySessionInManyRounds() {
+        findsEverySessionWhileShardsGrowIntoEachOthersPages();
+    }
+
+    @RepeatedTest(5)
     void findsEverySessionWhileShardsGrowIntoEachOthersPages() {
         SessionTable table = filled();
         CompletableFuture<Void> growing = CompletableFuture.runAsync(
