@@ -108,6 +108,9 @@ class OwnPauseDrillIT {
                 clock.toString(),
                 "FAKETIME_NO_CACHE",
                 "1",
+                // With this workaround of faketime, every timed wait of a JVM spins.
+                "FAKETIME_FORCE_MONOTONIC_FIX",
+                "0",
                 "FAKETIME_DONT_FAKE_MONOTONIC",
                 "1");
         try (MillraceProgram millrace = start(environment)) {

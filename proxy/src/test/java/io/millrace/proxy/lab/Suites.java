@@ -10,7 +10,7 @@ final class Suites {
     static Path jar(String name) {
         Path file = Path.of("target", "suites", name + ".jar").toAbsolutePath();
         if (!Files.isRegularFile(file)) {
-            throw new AssertionError(file + " is missing (expected: a build with -Dtest.scope=conformance)");
+            throw new AssertionError(file + " is missing (expected: a build with -Pconformance)");
         }
         return file;
     }
