@@ -12,15 +12,12 @@ set -euo pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin
 
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
+# shellcheck source=bench/jvm.sh
+source "$home/bench/jvm.sh"
 rounds=${1:-7} seconds=${2:-5} rate=${3:-}
 check_port=${MILLRACE_DNS_PORT:-9790}
 declare -A port=([gdnsd]=$((check_port + 1)) [millrace]=$((check_port + 2))) pid=() efficiency=()
 services=100 blocks=100
-
-fail() {
-  echo "dns.sh: $*" >&2
-  exit 1
-}
 
 for each in dnsperf gdnsd dig nginx taskset; do
   command -v "$each" >/dev/null || fail "$each is missing (try: apt-get install dnsperf gdnsd bind9-dnsutils nginx-light)"

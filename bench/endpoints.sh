@@ -8,9 +8,12 @@ set -euo pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin
 
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
+# shellcheck source=bench/jvm.sh
+source "$home/bench/jvm.sh"
+require nginx curl
 pools=${1:-20} scrapes=${2:-12} port=${MILLRACE_PORT:-9790}
-work=$(mktemp -d) pids=()
-trap 'kill "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
+work=$(mktemp -d)
+trap 'clean_up "$work"' EXIT
 metrics=http://127.0.0.1:$((port + 2))/metrics
 
 # Prints a line in the format $1 for each endpoint of pool $2.
@@ -36,16 +39,17 @@ endpoints() {
 
 MILLRACE_ARCHIVE=${MILLRACE_ARCHIVE:-now} "$home/bin/millrace" version
 ulimit -n "$(ulimit -Hn)"
-nginx -e stderr -c "$work/nginx.conf" &
-pids+=($!)
-curl -fs -o /dev/null --retry 60 --retry-delay 1 --retry-connrefused "http://127.1.0.1:$port/"
+nginx -e stderr -c "$work/nginx.conf" 2>"$work/nginx.log" &
+await_start 'the backend' $! "$work/nginx.log" test -s "$work/nginx.pid"
 "$home/bin/millrace" run "$work/millrace.yaml" 2>"$work/log" &
-node=$! && pids+=("$node")
-curl -fs -o /dev/null --retry 60 --retry-delay 1 --retry-connrefused "$metrics" || { cat "$work/log" >&2; exit 1; }
+node=$!
+await_start Millrace "$node" "$work/log" curl -fs -o /dev/null "$metrics"
 
 for ((scrape = 1; scrape <= scrapes; scrape++)); do
   sleep 5
   curl -fsS -o "$work/scrape" -w 'scrape of %{size_download} bytes in %{time_total} s; ' "$metrics"
-  printf '%d endpoints up; ' "$(grep -c '^millrace_endpoint_health{.*} 1$' "$work/scrape")"
+  up=$(grep -c '^millrace_endpoint_health{.*} 1$' "$work/scrape") || true
+  printf '%d endpoints up; ' "$up"
   awk '/^VmRSS/ { printf "%d MB resident\n", $2 / 1024 }' "/proc/$node/status"
 done
+((up > 0)) || fail "no endpoint passed its health check: $(tail -n 5 "$work/nginx.log" "$work/log")"

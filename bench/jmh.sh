@@ -30,7 +30,7 @@ shift
 (($# > 0)) || set -- -w 500ms -r 500ms
 echo '| benchmark | ns | bytes allocated |'
 echo '|---|---|---|'
-measure "$@" | awk '
+measure -foe true "$@" | awk '
   !/ avgt / || $NF != "ns/op" && $NF != "B/op" { next }
   {
     name = $1

@@ -19,10 +19,47 @@ choose_java() {
 }
 
 # Builds the tree $1 with its tests' classes and the jars that bin/millrace runs, and sets `classpath`.
+# With MILLRACE_BENCH_CLASSPATH, it builds nothing and uses that class path.
 build_classpath() {
   local home=$1
+  classpath=${MILLRACE_BENCH_CLASSPATH:-}
+  [[ -z $classpath ]] || return 0
   mvn -B -q -Dstyle.color=never -f "$home/pom.xml" -pl bench -am -DskipTests -Dlint.skip -Dpackages.skip package dependency:build-classpath \
     -Dmdep.outputFile=target/classpath </dev/null >&2
   classpath=$home/bench/target/classes:$home/healthcheck/target/classes:$home/sessionsync/target/classes
   classpath+=:$home/gtm/target/classes:$home/proxy/target/classes:$(<"$home/bench/target/classpath")
+}
+
+# Ends the script with the message $*.
+fail() {
+  echo "${0##*/}: $*" >&2
+  exit 1
+}
+
+# Fails unless each argument is an installed program.
+require() {
+  local program
+  for program; do
+    command -v "$program" >/dev/null || fail "$program is missing (bench/README.md lists the packages)"
+  done
+}
+
+# Waits until the command $4... succeeds. Fails, with the log file $3, if the process $2 with the name $1 ends first or takes two minutes.
+await_start() {
+  local name=$1 pid=$2 log=$3 deadline=$((SECONDS + 120))
+  until "${@:4}"; do
+    if ! kill -0 "$pid" 2>/dev/null || ((SECONDS > deadline)); then
+      fail "$name did not start: $(cat "$log")"
+    fi
+    sleep 0.2
+  done
+}
+
+# Stops the script's background jobs and removes the directory $1.
+clean_up() {
+  local running
+  mapfile -t running < <(jobs -p)
+  kill "${running[@]}" 2>/dev/null || true
+  wait
+  rm -rf "$1"
 }

@@ -14,6 +14,8 @@ set -euo pipefail
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 # shellcheck source=bench/jvm.sh
 source "$home/bench/jvm.sh"
+PATH=$PATH:/usr/sbin
+require nginx pgrep taskset
 choose_java
 [[ -n ${MILLRACE_UDP_CLASSPATH:-} ]] || build_classpath "$home"
 classpath=${MILLRACE_UDP_CLASSPATH:-$classpath}
@@ -25,36 +27,41 @@ case $flows in
 esac
 work=$(mktemp -d)
 chmod 755 "$work"
-pids=()
-trap 'kill "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
+trap 'clean_up "$work"' EXIT
 
 fill() {
   sed -e "s|@WORK@|$work|g; s|@BACKEND@|9780|g; s|@UDP@|$2|g; s|@RESPONSES@|$responses|g; s|@NGINX_RESPONSES@|$nginx_responses|g" \
     "$home/bench/peers/$1" >"$work/$1"
 }
 
+# Sends load through the proxy $1, and prints the result after the label $2. The other arguments are those of UdpLoad.
 load() {
-  taskset -c 1 "$java" -Xmx64m -XX:+UseSerialGC -cp "$classpath" io.millrace.bench.udp.UdpLoad "$@" "$flows"
+  local result
+  result=$(taskset -c 1 "$java" -Xmx64m -XX:+UseSerialGC -cp "$classpath" io.millrace.bench.udp.UdpLoad "${@:3}" "$flows") ||
+    fail "$1: the load generator failed"
+  kill -0 "$backend" 2>/dev/null || fail "the backend is not running: $(cat "$work/backend.log")"
+  [[ $result == [1-9]* ]] || fail "$1: no datagram was answered: $result"
+  printf '%s%-9s %s\n' "$2" "$1:" "$result"
 }
 
 fill udp-nginx.conf 9781
 fill udp-millrace.yaml 9782
-taskset -c 1 "$java" -Xmx64m -XX:+UseSerialGC -cp "$classpath" io.millrace.bench.udp.UdpEcho 9780 &
-pids+=($!)
-taskset -c 0 nginx -c "$work/udp-nginx.conf" &
-pids+=($!)
+taskset -c 1 "$java" -Xmx64m -XX:+UseSerialGC -cp "$classpath" io.millrace.bench.udp.UdpEcho 9780 >"$work/backend.log" 2>&1 &
+backend=$!
+taskset -c 0 nginx -e stderr -c "$work/udp-nginx.conf" >"$work/nginx.log" 2>&1 &
+nginx=$!
 taskset -c 0 "$java" -Xmx256m -XX:+UseSerialGC "${jvm_options[@]}" -cp "$classpath" io.millrace.proxy.cli.Main run \
   "$work/udp-millrace.yaml" >"$work/millrace.log" 2>&1 &
-pids+=($!)
 millrace=$!
-until grep -qs 'listener udp' "$work/millrace.log"; do sleep 0.2; done
-worker=$(pgrep -P "${pids[1]}" | head -1)
+await_start nginx "$nginx" "$work/nginx.log" pgrep -P "$nginx" >/dev/null
+await_start Millrace "$millrace" "$work/millrace.log" grep -qs 'listener udp' "$work/millrace.log"
+worker=$(pgrep -o -P "$nginx")
 
 echo "warming up"
-load 9782 "$millrace" "$clients" 64 0 "${MILLRACE_UDP_WARMUP:-14}" >/dev/null
+load millrace '' 9782 "$millrace" "$clients" 64 0 "${MILLRACE_UDP_WARMUP:-14}" >/dev/null
 for bytes in 64 1200; do
   for ((round = 1; round <= rounds; round++)); do
-    echo "$bytes bytes, round $round, nginx:    $(load 9781 "$worker" "$clients" "$bytes" 1 "$seconds")"
-    echo "$bytes bytes, round $round, millrace: $(load 9782 "$millrace" "$clients" "$bytes" 1 "$seconds")"
+    load nginx "$bytes bytes, round $round, " 9781 "$worker" "$clients" "$bytes" 1 "$seconds"
+    load millrace "$bytes bytes, round $round, " 9782 "$millrace" "$clients" "$bytes" 1 "$seconds"
   done
 done

@@ -10,6 +10,7 @@ import io.millrace.proxy.http.HeadWriterBenchmark;
 import io.millrace.proxy.http.SessionBondBenchmark;
 import io.millrace.proxy.loop.DeadlineWheelBenchmark;
 import java.util.Collection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openjdk.jmh.annotations.Mode;
@@ -21,6 +22,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Every benchmark method run once, so that none rots between measurements. */
 @ExtendWith(WithoutLeakDetection.class)
+@Tag("benchmarks")
 class BenchmarksRunTest {
     @Test
     void everyBenchmarkRunsOnce() throws RunnerException {

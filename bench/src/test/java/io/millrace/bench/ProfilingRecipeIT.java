@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands of docs/PROFILING.md, copied out of it and run on a Millrace under load: on this Java, with shorter sleeps and
  * files of their own, and otherwise as printed.
  */
-@Tag("lab")
-@Tag("timing")
+@Tag("benchmarks")
 class ProfilingRecipeIT {
 
     private static final Pattern OPTIONS = Pattern.compile("MILLRACE_JVM_OPTS='([^']+)' bin/millrace run");

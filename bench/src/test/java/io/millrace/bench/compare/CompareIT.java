@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short comparison with the real peers, to see that every part still works together. What it measures is not judged. */
-@Tag("lab")
-@Tag("timing")
+@Tag("benchmarks")
 class CompareIT {
     private static final List<String> STUDIES = List.of(
             "production-h2",

@@ -11,8 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real proxies do what a comparison takes for granted of each of them. */
-@Tag("lab")
-@Tag("timing")
+@Tag("benchmarks")
 class ContendersIT {
     private static final Path TREE = Path.of("..").toAbsolutePath().normalize();
     private static final Settings LOGGED = new Settings(1, 1, 1, 1, 0, 1, 1, true);

@@ -20,10 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers with one fault each, and what the report calls it. */
 @Timeout(30)
-@Tag("lab")
-@Tag("timing")
+@Tag("benchmarks")
 class ErrorKindsIT {
-    private static final String TWENTY = "--kind http1 --rate 100 --connections 4 --seconds 0.2 --timeout 5";
+    private static final String TWENTY = "--kind http1 --rate 100 --connections 4 --seconds 0.2 --timeout 20";
     private static final int ASKED = 20;
 
     private static void assertAllFail(LoadReport report, ErrorKind kind) {
@@ -34,12 +33,12 @@ class ErrorKindsIT {
 
     @Test
     void nobodyListens() throws Exception {
-        InetSocketAddress nobody;
-        try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nobody = (InetSocketAddress) gone.getLocalSocketAddress();
-        }
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            InetSocketAddress nobody = (InetSocketAddress) notListening.getLocalSocketAddress();
 
-        assertAllFail(TestLoad.run(TWENTY, nobody), ErrorKind.CONNECT_REFUSED);
+            assertAllFail(TestLoad.run(TWENTY, nobody), ErrorKind.CONNECT_REFUSED);
+        }
     }
 
     @Test
@@ -135,8 +134,8 @@ class ErrorKindsIT {
     @Test
     void theServerNeverAnswersAndTheRestCannotBeSent() throws Exception {
         try (FakeServer server = new FakeServer((socket, in, out) -> in.transferTo(OutputStream.nullOutputStream()))) {
-            LoadReport report = TestLoad.run(
-                    "--kind http1 --rate 100 --connections 4 --seconds 0.2 --timeout 0.4", server.address());
+            LoadReport report =
+                    TestLoad.run("--kind http1 --rate 100 --connections 4 --seconds 0.2 --timeout 3", server.address());
 
             assertThat(report.completed()).isZero();
             assertThat(report.errors()).containsOnlyKeys(ErrorKind.TIMEOUT, ErrorKind.NOT_SENT);

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections that are opened, used once and held. */
 @Timeout(30)
+@Tag("benchmarks")
 class HoldIT {
-    private static final String HOLD = "--hold --connections 60 --timeout 5 --target 127.0.0.1:";
+    private static final String HOLD = "--hold --connections 60 --timeout 20 --target 127.0.0.1:";
 
     private static HoldRun.Held hold(HoldRun run) throws Exception {
         return run.start().get(20, TimeUnit.SECONDS);

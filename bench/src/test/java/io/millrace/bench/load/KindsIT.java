@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of load against a server that does what it should: every request is sent, answered and counted once. */
 @Timeout(30)
-@Tag("lab")
-@Tag("timing")
+@Tag("benchmarks")
 class KindsIT {
     private static final String LOAD = " --rate 500 --connections 4 --seconds 0.2";
     private static final int ASKED = 100;
@@ -86,7 +85,7 @@ class KindsIT {
     void http2SendsAsManyRequestsAtATimeAsTheServerAllows() throws Exception {
         try (NettyServer server = NettyServer.plain()) {
             LoadReport report = TestLoad.run(
-                    "--kind http2 --path /?delay=50 --closed --connections 1 --streams 1000 --seconds 0.5",
+                    "--kind http2 --path /?delay=50 --closed --connections 1 --streams 1000 --seconds 3",
                     server.address());
 
             assertThat(report.errors()).isEmpty();
@@ -99,7 +98,7 @@ class KindsIT {
     void aClosedLoopSendsTheNextRequestWhenAnAnswerIsComplete() throws Exception {
         try (FakeServer server = FakeServer.answering(FakeServer.OK)) {
             LoadReport report =
-                    TestLoad.run("--kind http1 --closed --connections 4 --seconds 0.3 --warmup 0.1", server.address());
+                    TestLoad.run("--kind http1 --closed --connections 4 --seconds 3 --warmup 3", server.address());
 
             assertThat(report.errors()).isEmpty();
             assertThat(report.completed()).isGreaterThan(4);

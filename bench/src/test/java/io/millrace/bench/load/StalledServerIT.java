@@ -6,11 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server that stops once. */
 @Timeout(30)
+@Tag("benchmarks")
 class StalledServerIT {
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a start by {@code bin/millrace} has to read, with its archive of classes. */
-@Tag("lab")
-@Tag("timing")
+@Tag("packages")
 class StartIT {
 
     private static final Path LAUNCHER = Path.of("..", "bin", "millrace").toAbsolutePath();
