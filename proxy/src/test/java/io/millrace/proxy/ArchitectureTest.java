@@ -1,6 +1,8 @@
 package io.millrace.proxy;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.SimpleConditionEvent.violated;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -10,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -78,6 +81,18 @@ class ArchitectureTest {
     /** Logic without Netty, clock, chance or threads; it knows the JDK and itself. */
     private static final String[] PURE = {ROOT + "balance..", ROOT + "route..", ROOT + "http.wire.."};
 
+    /** The only packages that may use all of Netty. */
+    private static final String[] CHANNEL_USERS = {
+        ROOT + "socket..",
+        ROOT + "loop..",
+        ROOT + "ha..",
+        ROOT + "health..",
+        ROOT + "name..",
+        ROOT + "tls..",
+        ROOT + "http.h2..",
+        ROOT + "admin.."
+    };
+
     /** The only classes that read a clock. */
     private static final Set<String> CLOCK_READERS = Set.of(ROOT + "loop.NanoClock", ROOT + "loop.WallClock");
 
@@ -86,8 +101,7 @@ class ArchitectureTest {
             "io.netty.buffer.ByteBufAllocator",
             "io.netty.channel.EventLoop",
             "io.netty.util.ByteProcessor",
-            "io.netty.util.concurrent.Future",
-            "io.netty.util.concurrent.ScheduledFuture");
+            "io.netty.util.concurrent.Future");
 
     private static final Set<String> CLOCKS = Set.of(
             "java.lang.System.nanoTime",
@@ -104,6 +118,11 @@ class ArchitectureTest {
     private static final Set<String> CHANCE =
             Set.of("java.util.concurrent.ThreadLocalRandom.current", "java.lang.Math.random");
 
+    private static final Set<String> SLEEPS = Set.of(
+            "java.lang.Thread.sleep",
+            "java.util.concurrent.TimeUnit.sleep",
+            "java.util.concurrent.locks.LockSupport.parkNanos");
+
     @ArchTest
     static final ArchRule packagesKnowOnlyThoseBehindThem =
             classes().that().doNotHaveSimpleName("package-info").should(knowOnlyPackagesBehindTheirOwn());
@@ -113,30 +132,20 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage(PURE)
             .should()
-            .onlyDependOnClassesThat(describe("are of the JDK or pure", ArchitectureTest::isOfJdkOrPure))
-            .allowEmptyShould(true);
+            .onlyDependOnClassesThat(describe("are of the JDK or pure", ArchitectureTest::isOfJdkOrPure));
 
     @ArchTest
     static final ArchRule purePackagesStartNoThreadsAndTouchNoDevices = noClasses()
             .that()
             .resideInAnyPackage(PURE)
             .should()
-            .dependOnClassesThat(describe("are threads or devices", ArchitectureTest::isThreadOrDevice))
-            .allowEmptyShould(true);
+            .dependOnClassesThat(describe("are threads or devices", ArchitectureTest::isThreadOrDevice));
 
     /** Of Netty, the protocols know buffers only, and the loop they run on; sockets are those of the package for them. */
     @ArchTest
     static final ArchRule channelsAreKnownOnlyWhereSocketsAreMade = noClasses()
             .that()
-            .resideOutsideOfPackages(
-                    ROOT + "socket..",
-                    ROOT + "loop..",
-                    ROOT + "ha..",
-                    ROOT + "health..",
-                    ROOT + "name..",
-                    ROOT + "tls..",
-                    ROOT + "http.h2..",
-                    ROOT + "admin..")
+            .resideOutsideOfPackages(CHANNEL_USERS)
             .should()
             .dependOnClassesThat(describe(
                     "are of Netty, but for buffers and event loops",
@@ -152,17 +161,49 @@ class ArchitectureTest {
     static final ArchRule nobodyAsksForChanceInPassing = noClasses().should().accessTargetWhere(isOneOf(CHANCE));
 
     @ArchTest
-    static final ArchRule nobodySleeps = noClasses()
-            .should()
-            .accessTargetWhere(isOneOf(Set.of(
-                    "java.lang.Thread.sleep",
-                    "java.util.concurrent.TimeUnit.sleep",
-                    "java.util.concurrent.locks.LockSupport.parkNanos")));
+    static final ArchRule nobodySleeps = noClasses().should().accessTargetWhere(isOneOf(SLEEPS));
 
     @ArchTest
     static final ArchRule packagesAreFeaturesNotLeftovers = noClasses()
             .should()
             .resideInAnyPackage("..util..", "..utils..", "..common..", "..impl..", "..manager..", "..helper..");
+
+    /** A rule about a package that was renamed or removed would check nothing. */
+    @ArchTest
+    static void everyListedPackageExists(JavaClasses classes) {
+        List<String> packages =
+                classes.stream().map(JavaClass::getPackageName).distinct().toList();
+        assertThat(packages).containsAll(ORDER.stream().map(name -> ROOT + name).toList());
+        assertThat(PURE).allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
+        assertThat(CHANNEL_USERS)
+                .allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
+    }
+
+    @Test
+    void everyListedMethodExists() throws ClassNotFoundException {
+        for (String member :
+                Stream.of(CLOCKS, CHANCE, SLEEPS).flatMap(Set::stream).toList()) {
+            int dot = member.lastIndexOf('.');
+            assertThat(Class.forName(member.substring(0, dot)).getMethods())
+                    .as(member)
+                    .anyMatch(method -> method.getName().equals(member.substring(dot + 1)));
+        }
+    }
+
+    @ArchTest
+    static void everyExceptionToARuleIsNeeded(JavaClasses classes) {
+        assertThat(classes.stream()
+                        .filter(type -> type.getAccessesFromSelf().stream().anyMatch(isOneOf(CLOCKS)))
+                        .map(ArchitectureTest::outermost))
+                .containsAll(CLOCK_READERS);
+        assertThat(classes.stream()
+                        .filter(resideOutsideOfPackages(CHANNEL_USERS))
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(dependency -> dependency.getTargetClass().getName())
+                        .filter(name -> name.startsWith("io.netty."))
+                        .distinct())
+                .containsAll(NETTY_FOR_ALL);
+    }
 
     @Test
     void everyPackageSaysWhatItIs() throws IOException {
