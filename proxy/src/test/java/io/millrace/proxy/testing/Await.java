@@ -10,7 +10,11 @@ import java.util.function.Supplier;
 /** Bounded waits for a condition, the only way a test waits for something it cannot read from a socket. */
 public final class Await {
     private static final Duration USUAL = Duration.ofSeconds(10);
-    private static final long POLL_NANOS = 1_000_000;
+    private static final long SHORTEST_POLL_NANOS = 1_000_000;
+    private static final long LONGEST_POLL_NANOS = 5_000_000;
+
+    /** A wait polls less often as it goes on, but lasts at most this fraction longer for it. */
+    private static final int POLL_DIVISOR = 20;
 
     private Await() {}
 
@@ -39,10 +43,12 @@ public final class Await {
     public static boolean holdsWithin(Duration atMost, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > atMost.toNanos()) {
+            long waitedNanos = System.nanoTime() - start;
+            if (waitedNanos > atMost.toNanos()) {
                 return condition.getAsBoolean();
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(
+                    Math.max(SHORTEST_POLL_NANOS, Math.min(LONGEST_POLL_NANOS, waitedNanos / POLL_DIVISOR)));
         }
         return true;
     }

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -24,6 +25,12 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 public final class Certificates {
 
     private static final Duration VALIDITY = Duration.ofDays(365);
+
+    static {
+        // Netty and the JDK pass each private key through an in-memory PKCS#12 store. With the default of 10,000 PBKDF2
+        // iterations, that takes more CPU time than the rest of a TLS test.
+        System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
+    }
 
     private Certificates() {}
 
@@ -48,9 +55,13 @@ public final class Certificates {
         return server(authority(), Algorithm.ecp256, names);
     }
 
-    /** An RSA certificate (2048 bits) of {@link #authority()} for a server of these names and IP addresses. */
+    /**
+     * An RSA certificate (2048 bits) of {@link #authority()} for a server of these names and IP addresses. All have the same
+     * key, because generating one takes a second.
+     */
     public static X509Bundle rsa(String... names) {
-        return server(authority(), Algorithm.rsa2048, names);
+        return made(() ->
+                serverBuilder(Algorithm.rsa2048, names).keyPair(SharedRsa.KEYS).buildIssuedBy(authority()));
     }
 
     /** A certificate for a server of these names (wildcards too) and IP addresses; the first is its common name as well. */
@@ -134,6 +145,11 @@ public final class Certificates {
 
     private interface Making {
         X509Bundle make() throws Exception;
+    }
+
+    private static final class SharedRsa {
+        static final KeyPair KEYS =
+                server(authority(), Algorithm.rsa2048, "rsa.test").getKeyPair();
     }
 
     private static final class Shared {

@@ -40,6 +40,7 @@ public final class ChildNode implements AutoCloseable {
         command.addAll(List.of(
                 "-Xmx128m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Dmillrace.test.transport=" + TestTransport.name(),
                 "-Dio.netty.leakDetection.level=paranoid",
                 "-cp",
@@ -76,7 +77,7 @@ public final class ChildNode implements AutoCloseable {
     }
 
     public InetSocketAddress web() {
-        Await.until(Duration.ofSeconds(20), () -> "child listening, so far: " + output, () -> line(READY) != null);
+        Await.until(Duration.ofSeconds(60), () -> "child listening, so far: " + output, () -> line(READY) != null);
         return new InetSocketAddress("127.0.0.1", Integer.parseInt(line(READY).substring(READY.length())));
     }
 

@@ -29,6 +29,23 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class CleanState implements ExecutionCondition, BeforeAllCallback, BeforeEachCallback, AfterEachCallback {
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
+    /** How long sockets get to close by themselves before a full collection is tried. */
+    private static final Duration CLOSING = Duration.ofMillis(100);
+
+    private static final Thread REFERENCE_HANDLER = Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().equals("Reference Handler"))
+            .findAny()
+            .orElseThrow();
+
+    /** The pause between two full collections while file descriptors are missing. */
+    private static final Duration AFTER_COLLECTION = Duration.ofMillis(1100);
+
+    static {
+        // The JDK's HTTP client closes its selector at the first wake-up after it was collected: by default up to 3 s
+        // later.
+        System.setProperty("jdk.internal.httpclient.selectorTimeout", "1000");
+    }
+
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         return TestTransport.condition(context.getElement());
@@ -102,27 +119,32 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
 
         /** The JDK's own clients give their selectors back only when they are collected. */
         private boolean descriptorsAreBack() {
-            if (OpenDescriptors.count() <= descriptors) {
+            if (Await.holdsWithin(CLOSING, () -> OpenDescriptors.count() <= descriptors)) {
                 return true;
             }
             System.gc();
-            return false;
+            return Await.holdsWithin(AFTER_COLLECTION, () -> OpenDescriptors.count() <= descriptors);
         }
 
         /** Netty reports buffers that were collected unreleased when it hands out the next one. */
         private static void reportLeaks() {
             collect();
-            collect();
             ByteBufAllocator.DEFAULT.heapBuffer(16).release();
             ByteBufAllocator.DEFAULT.directBuffer(16).release();
         }
 
-        /** Returns when the JVM has told of what it collected, at least of all that it collected before this. */
+        /** Runs a full collection, and returns when the JVM has enqueued every reference that it cleared. */
         private static void collect() {
             ReferenceQueue<Object> told = new ReferenceQueue<>();
             Reference<Object> last = new WeakReference<>(new Object(), told);
             System.gc();
             Await.until("the collector tells of what it found", () -> told.poll() == last);
+            Await.until("the reference handler is idle", Baseline::referenceHandlerIsIdle);
+        }
+
+        private static boolean referenceHandlerIsIdle() {
+            StackTraceElement[] stack = REFERENCE_HANDLER.getStackTrace();
+            return stack.length > 0 && stack[0].getMethodName().equals("waitForReferencePendingList");
         }
     }
 }

@@ -8,8 +8,10 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,6 +37,9 @@ public final class LoopTurns {
      * what it was told. Four of them: the turn under way, one to accept or to connect, one to register, one to read.
      */
     private static final int TURNS = 4;
+
+    /** The period of a worker's timer. */
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final Socket SENDING;
     private static final Socket ARRIVING;
@@ -64,11 +69,49 @@ public final class LoopTurns {
     /** Returns when each loop has read what was sent to it before. */
     public static void await() {
         letArrive();
-        List<CountDownLatch> turns = RUNNING.stream()
-                .flatMap(node -> NodeLoops.of(node).stream())
-                .map(LoopTurns::begin)
-                .toList();
-        turns.forEach(Await::passed);
+        awaitTurns(TURNS, 0);
+    }
+
+    /**
+     * Returns when each loop has run for {@code time}, so that any shorter timeout which was running has expired. A sleep
+     * cannot show that, because a worker's timers leave out the time in which it was stalled.
+     */
+    public static void awaitRunning(Duration time) {
+        await();
+        // One tick for a timeout that began between two, and one for the timer's rounding.
+        awaitTurns((int) (time.toNanos() / TICK_NANOS) + 2, TICK_NANOS);
+    }
+
+    /**
+     * Runs {@code action} while all loops are blocked. A client can thus connect and send before a short timeout begins,
+     * however slow the test's thread is. That timeout must exceed 250 ms, the most that a worker counts for the pause.
+     */
+    public static <T> T whilePaused(Callable<T> action) throws Exception {
+        List<EventLoop> loops = loops();
+        CountDownLatch paused = new CountDownLatch(loops.size());
+        CountDownLatch resume = new CountDownLatch(1);
+        try {
+            for (EventLoop loop : loops) {
+                loop.execute(() -> {
+                    paused.countDown();
+                    Await.passed(resume);
+                });
+            }
+            Await.passed(paused);
+            T result = action.call();
+            letArrive();
+            return result;
+        } finally {
+            resume.countDown();
+        }
+    }
+
+    private static List<EventLoop> loops() {
+        return RUNNING.stream().flatMap(node -> NodeLoops.of(node).stream()).toList();
+    }
+
+    private static void awaitTurns(int turns, long delayNanos) {
+        loops().stream().map(loop -> begin(loop, turns, delayNanos)).toList().forEach(Await::passed);
     }
 
     /**
@@ -84,22 +127,22 @@ public final class LoopTurns {
         }
     }
 
-    private static CountDownLatch begin(EventLoop loop) {
-        CountDownLatch left = new CountDownLatch(TURNS);
-        next(loop, left);
+    private static CountDownLatch begin(EventLoop loop, int turns, long delayNanos) {
+        CountDownLatch left = new CountDownLatch(turns);
+        next(loop, left, delayNanos);
         return left;
     }
 
-    private static void next(EventLoop loop, CountDownLatch left) {
+    private static void next(EventLoop loop, CountDownLatch left, long delayNanos) {
         try {
             loop.schedule(
                     () -> {
                         left.countDown();
                         if (left.getCount() > 0) {
-                            next(loop, left);
+                            next(loop, left, delayNanos);
                         }
                     },
-                    0,
+                    delayNanos,
                     TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {
             while (left.getCount() > 0) {

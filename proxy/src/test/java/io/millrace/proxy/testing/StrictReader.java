@@ -5,7 +5,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -151,27 +150,27 @@ public final class StrictReader {
     }
 
     private String lineOrNull() throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        StringBuilder line = new StringBuilder();
         for (int b = in.read(); b != '\r'; b = in.read()) {
-            if (b < 0 && line.size() == 0) {
+            if (b < 0 && line.isEmpty()) {
                 return null;
             }
             if (b < 0) {
-                throw new EOFException("the peer ended inside the line: " + line.toString(StandardCharsets.ISO_8859_1));
+                throw new EOFException("the peer ended inside the line: " + line);
             }
-            if (b == '\n' || b == 0 || line.size() > MAX_LINE) {
-                throw new MalformedMessage("byte " + b + " after: " + line.toString(StandardCharsets.ISO_8859_1));
+            if (b == '\n' || b == 0 || line.length() > MAX_LINE) {
+                throw new MalformedMessage("byte " + b + " after: " + line);
             }
-            line.write(b);
+            line.append((char) b);
         }
         int end = in.read();
         if (end < 0) {
             throw new EOFException("the peer ended after CR");
         }
         if (end != '\n') {
-            throw new MalformedMessage("bare CR after: " + line.toString(StandardCharsets.ISO_8859_1));
+            throw new MalformedMessage("bare CR after: " + line);
         }
-        return line.toString(StandardCharsets.ISO_8859_1);
+        return line.toString();
     }
 
     private static Matcher match(Pattern pattern, String line, String what) throws MalformedMessage {

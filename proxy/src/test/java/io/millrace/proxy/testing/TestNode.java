@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  * <p>Two workers, unless told otherwise, on the {@link TestTransport}. Closing it stops it without waiting for what runs.
  */
 public final class TestNode implements AutoCloseable {
-    private static final Duration IDLE_WINDOW = Duration.ofMillis(500);
+    private static final Duration IDLE_WINDOW = Duration.ofMillis(200);
+
+    /** The window is slept in steps, so that a pause of the whole JVM cannot pass for idleness. */
+    private static final int IDLE_STEPS = 10;
 
     private final Node node;
     private final int workers;
@@ -125,7 +128,9 @@ public final class TestNode implements AutoCloseable {
     public void requireIdle() {
         Await.until(Duration.ofSeconds(10), () -> "threads of the node at rest", () -> {
             long before = cpuNanos();
-            LockSupport.parkNanos(IDLE_WINDOW.toNanos());
+            for (int step = 0; step < IDLE_STEPS; step++) {
+                LockSupport.parkNanos(IDLE_WINDOW.toNanos() / IDLE_STEPS);
+            }
             return cpuNanos() - before < IDLE_WINDOW.toNanos() / 10;
         });
     }
