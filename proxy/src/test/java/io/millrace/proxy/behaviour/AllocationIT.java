@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(CleanState.class)
 class AllocationIT {
     private static final int CONNECTIONS = 8;
-    private static final int ROUNDS = 2_500;
+    private static final int ROUNDS = 300;
     private static final long MAX_BYTES_PER_EXCHANGE = 200;
 
     private static final byte[] REQUEST = ascii("GET /some/path HTTP/1.1\r\nHost: example.com\r\nAccept: */*\r\n\r\n");

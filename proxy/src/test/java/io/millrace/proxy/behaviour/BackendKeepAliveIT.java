@@ -7,12 +7,12 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,19 +36,19 @@ class BackendKeepAliveIT {
     }
 
     @ParameterizedTest
-    @Tag("timing")
     @CsvSource({"''", "Authorization: NTLM x"})
     void anIdleConnectionIsClosedBeforeTheAnnouncedTimeout(String header) throws Exception {
-        start("timeout=2");
+        start("timeout=1");
         try (var client = node.connect()) {
             client.exchange(header.isEmpty() ? POST : POST.replace("Host:", header + "\r\nHost:"));
-            Await.until(
-                    Duration.ofSeconds(2),
-                    () -> "connection closed by the proxy",
-                    () -> backend.connection(0).seenEndingOrNull() == Ending.FIN);
+            LoopTurns.awaitRunning(Duration.ofMillis(650));
+
             assertThat(client.exchange(POST).text()).isEqualTo("ok");
+            assertThat(backend.connections()).hasSize(2);
+            Await.until(
+                    "connection closed by the proxy",
+                    () -> backend.connection(0).seenEndingOrNull() == Ending.FIN);
         }
-        assertThat(backend.connections()).hasSize(2);
     }
 
     @ParameterizedTest

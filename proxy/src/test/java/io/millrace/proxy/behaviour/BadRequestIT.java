@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,8 +77,14 @@ class BadRequestIT {
                 .map(kind -> Arguments.of(kind.getKey(), kind.getValue()));
     }
 
+    @Test
+    void isRefusedWhole() throws IOException {
+        assertRefused(BadRequest.all(), bad -> List.of(Shot.whole(bad.input())));
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource("kinds")
+    @Tag("lab")
     void isRefusedWholeAndInEveryTwoParts(String kind, List<BadRequest> inputs) throws IOException {
         assertRefused(inputs, bad -> {
             List<Shot> shots = Shot.splits(bad.input());

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExpectedLog({"answer not passed on", "ENDPOINT_EJECTED", "ZONE_MARKED", "PANIC_ENTERED", "POOL_EMPTY"})
 class BadResponseIT {
     private static final int PARALLEL = 16;
+
+    /** Outside the lab, a response is sent whole and split at multiples of this. */
+    private static final int SPLIT_STEP = 13;
+
     private static final List<BadResponse> BAD = BadResponse.all();
     private static final Queue<String> REUSES = new ConcurrentLinkedQueue<>();
     private static final AtomicInteger NOT_CLOSED = new AtomicInteger();
@@ -130,18 +135,29 @@ class BadResponseIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("kinds")
     void isNeverTakenForAGoodAnswer(String kind, List<BadResponse> inputs) throws Exception {
+        assertJudgedRight(inputs, SPLIT_STEP);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("kinds")
+    @Tag("lab")
+    void isNeverTakenForAGoodAnswerWhereverItIsSplit(String kind, List<BadResponse> inputs) throws Exception {
+        assertJudgedRight(inputs, 1);
+    }
+
+    private static void assertJudgedRight(List<BadResponse> inputs, int splitStep) throws Exception {
         List<Future<List<String>>> wrong = new ArrayList<>();
         for (BadResponse bad : inputs) {
-            wrong.add(clients.submit(() -> judgeSplits(bad)));
+            wrong.add(clients.submit(() -> judgeSplits(bad, splitStep)));
         }
         for (Future<List<String>> problems : wrong) {
             assertThat(problems.get()).isEmpty();
         }
     }
 
-    private static List<String> judgeSplits(BadResponse bad) throws IOException {
+    private static List<String> judgeSplits(BadResponse bad, int step) throws IOException {
         List<String> wrong = new ArrayList<>();
-        for (int split = 0; split < splits(bad) && wrong.size() < 3; split++) {
+        for (int split = 0; split < splits(bad) && wrong.size() < 3; split += step) {
             String seen = see(bad, split);
             if (!allowed(bad, seen)) {
                 wrong.add(bad.verdict() + " expected, but got " + seen + " for " + bad.then() + " after "

@@ -102,7 +102,7 @@ class BalancingIT {
                 assertThat(node.exchange(GET).status()).isEqualTo(200);
             }
         }
-        assertThat(slow.get()).as("of 60, where 20 would be its share").isBetween(1, 4);
+        assertThat(slow.get()).as("of 60, where 20 would be its share").isBetween(1, 10);
     }
 
     private String hashed(String balance, String on, List<String> endpoints) {

@@ -7,21 +7,21 @@ import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.WireRequest;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,21 +107,22 @@ class BrokenPageIT {
     }
 
     @Test
-    @Tag("timing")
     void aBackendThatGivesUpOnStalledUploadsIsNotEjected() throws Exception {
         try (Watched watched = start(1)) {
-            backends.get(0).script(connection -> {
-                connection.socket().setSoTimeout(1500);
-                try {
-                    connection.stream().transferTo(OutputStream.nullOutputStream());
-                } catch (SocketTimeoutException stalled) {
-                    connection.close();
-                }
-            });
+            RecordingBackend backend = backends.get(0);
+            backend.script(BackendScript.silent());
             List<RawClient> clients = new ArrayList<>();
             for (int i = 0; i < 6; i++) {
                 clients.add(watched.node().connect().send(post("/upload/" + i).replace("Length: 0", "Length: 9")));
+                BackendConnection upload = backend.connection(i);
+                Await.until("the request head", () -> upload.received().endsWith("\r\n\r\n"));
             }
+
+            LoopTurns.awaitRunning(Duration.ofSeconds(1));
+            for (BackendConnection upload : backend.connections()) {
+                upload.close();
+            }
+
             for (RawClient client : clients) {
                 try (client) {
                     assertThat(client.response().status()).isEqualTo(502);

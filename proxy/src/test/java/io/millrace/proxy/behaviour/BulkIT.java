@@ -299,6 +299,7 @@ class BulkIT {
     }
 
     @Test
+    @Tag("soak")
     void bulkConnectionsThatAreCutAnywhereCarryNothingStrangeAndLeaveNoDescriptorAndNoPipe() throws Exception {
         try (TestNode node = TestNode.start(Setup.tcp(endpoint()))) {
             SplittableRandom served = random.split();

@@ -3,8 +3,8 @@ package io.millrace.proxy.behaviour;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -71,7 +71,7 @@ class ConnectRetryIT {
     @Test
     void http2OnBothSidesWaitsToo() throws Exception {
         try (Http2Backend real = Http2Backend.start(call -> call.ok("got " + new String(call.body(), US_ASCII)))) {
-            startHttp("upstream-protocol: h2");
+            startHttp("upstream-protocol: h2", LONG_WINDOW);
             backend.refuse();
             try (Http2Client client = Http2Client.connect(node.web())) {
                 client.headers(1, false, Http2Client.request("POST", "/")).data(1, true, "body");
@@ -193,7 +193,7 @@ class ConnectRetryIT {
                     + Setup.pool(pool, Setup.zone("a", "primary", backend.address(), other.address())));
             backend.refuse();
             assertThat(node.exchange(POST).text()).isEqualTo("other");
-            new Watched(node).awaitEjected(0, Ejection.MOMENT);
+            new Watched(node).await(Kind.ENDPOINT_EJECTED);
             backend.comeBack();
             other.refuse();
             assertThat(node.exchange(POST).text()).isEqualTo("got body");
@@ -203,7 +203,7 @@ class ConnectRetryIT {
     @Test
     void aClientThatMustNotMoveWaitsForItsOwnEndpoint() throws Exception {
         backend.script(BackendScript.once(Answers.ok("own", "Connection: close\r\n")));
-        startHttp("affinity: { table: { on: source }, on-down: fail }");
+        startHttp("affinity: { table: { on: source }, on-down: fail }", LONG_WINDOW);
         assertThat(node.exchange(POST).text()).isEqualTo("own");
         backend.refuse();
         InetSocketAddress web = node.web();

@@ -31,6 +31,7 @@ class DescriptorExhaustionIT {
 
     private static final int CLIENTS = 400;
     private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration IDLE_WINDOW = Duration.ofSeconds(1);
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
     @AutoClose
@@ -42,7 +43,6 @@ class DescriptorExhaustionIT {
     }
 
     @Test
-    @Tag("timing")
     void acceptingPausesAndResumes() throws Exception {
         String text = "limits: { connections: 100000 }\n"
                 + Setup.http(List.of(), List.of("ejection: off"), backend.address());
@@ -52,10 +52,10 @@ class DescriptorExhaustionIT {
                     .isTrue();
             List<RawClient> clients = connect(node);
             Await.until("no descriptor left", () -> openDescriptors(node) >= DESCRIPTORS - 2);
-            assertThat(cpuOver(node, Duration.ofSeconds(1))).isLessThan(Duration.ofMillis(300));
+            requireIdle(node);
             closeAll(clients);
             Await.until(LONG, () -> "service again, the node said " + node.output(), () -> serves(node));
-            assertThat(cpuOver(node, Duration.ofSeconds(1))).isLessThan(Duration.ofMillis(300));
+            requireIdle(node);
             assertThat(node.end()).as(() -> node.output().toString()).isZero();
             assertThat(node.output()).noneMatch(line -> line.contains("LEAK") || line.contains("\tat "));
             assertThat(node.output()).anyMatch(line -> line.contains("accepting pauses"));
@@ -124,10 +124,21 @@ class DescriptorExhaustionIT {
         }
     }
 
-    private static Duration cpuOver(ChildNode node, Duration window) throws IOException {
-        Duration before = node.cpuTime();
-        Await.holdsWithin(window, () -> false);
-        return node.cpuTime().minus(before);
+    /** Requires that the child comes to rest: no busy loop. */
+    private static void requireIdle(ChildNode node) {
+        Await.until(LONG, () -> "the node at rest", () -> {
+            Duration before = cpuTime(node);
+            Await.holdsWithin(IDLE_WINDOW, () -> false);
+            return cpuTime(node).minus(before).compareTo(IDLE_WINDOW.dividedBy(8)) < 0;
+        });
+    }
+
+    private static Duration cpuTime(ChildNode node) {
+        try {
+            return node.cpuTime();
+        } catch (IOException e) {
+            throw new AssertionError(node.output().toString(), e);
+        }
     }
 
     private static boolean serves(ChildNode node) {

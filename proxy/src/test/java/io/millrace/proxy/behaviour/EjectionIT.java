@@ -205,7 +205,7 @@ class EjectionIT {
         String unsteady = backend(atTimesFailing("unsteady"));
         String good = backend(BackendScript.ok("good"));
         try (Watched watched = Watched.startAlone(
-                Setup.http(List.of(), List.of("ejection: { base-time: 5s }", check, WARM), unsteady, good))) {
+                Setup.http(List.of(), List.of("ejection: { base-time: 10s }", check, WARM), unsteady, good))) {
             watched.awaitHealth(Health.UP, Health.UP);
             ill.set(true);
             watched.requestsUntil("it is ejected", now -> ejected(now) == 1);
@@ -227,7 +227,7 @@ class EjectionIT {
         ill.set(true);
         try (Watched watched = watched("ejection: { base-time: 1s }", unsteady, backend(BackendScript.ok("good")))) {
             watched.answers(10);
-            watched.awaitEjected(0, Ejection.ENDPOINT);
+            watched.await(Kind.ENDPOINT_EJECTED);
             ill.set(false);
             assertThat(watched.await(Kind.ENDPOINT_RETURNED).causes().toString())
                     .contains("its time is over");
@@ -258,7 +258,7 @@ class EjectionIT {
         String[] zoneB = {backend(BackendScript.ok("b")), backend(BackendScript.ok("b"))};
         String text = Setup.listener("web", "http", List.of())
                 + Setup.pool(
-                        List.of("ejection: { base-time: 1s }", WARM),
+                        List.of("ejection: { base-time: 3s }", WARM),
                         Setup.zone("a", "primary", zoneA),
                         Setup.zone("b", "backup", zoneB));
         try (Watched watched = Watched.startAlone(text)) {

@@ -9,6 +9,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.FullBacklog;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -23,7 +24,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -222,35 +222,37 @@ class FailoverIT {
     }
 
     @Test
-    @Tag("timing")
     void anEndpointThatDoesNotAnswerTheConnectCostsItsTimeoutOnce() throws Exception {
         try (FullBacklog full = new FullBacklog();
                 TestNode node = TestNode.start(Setup.http(
                         List.of(), List.of("timeouts: { connect: 300ms }"), full.address(), two.address()))) {
-            long start = System.nanoTime();
+
             for (int i = 0; i < 20; i++) {
                 assertThat(node.exchange(GET_CLOSE).text()).isEqualTo("two");
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
+            // A slow run may outlast the connect backoff of 1, 2 and 4 s. Without backoff there would be 10 or more.
+            assertThat(node.meter("millrace.endpoint.connects", "endpoint", full.address()))
+                    .isBetween(1.0, 4.0);
         }
     }
 
     @Test
-    @Tag("timing")
     void connectingEndsWithItsBudget() throws Exception {
         try (FullBacklog first = new FullBacklog();
                 FullBacklog second = new FullBacklog();
                 FullBacklog third = new FullBacklog();
                 TestNode node = TestNode.start(Setup.http(
                         List.of(),
-                        List.of("timeouts: { connect: 1s, connect-budget: 1500ms }"),
+                        List.of("timeouts: { connect: 500ms, connect-budget: 800ms }"),
                         first.address(),
                         second.address(),
                         third.address()))) {
             long start = System.nanoTime();
             assertThat(node.exchange(GET).status()).isIn(503, 504);
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isBetween(Duration.ofMillis(1300), Duration.ofMillis(2600));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(550));
+            assertThat(node.meter("millrace.endpoint.connects"))
+                    .as("attempts within the budget")
+                    .isBetween(1.0, 2.0);
         }
     }
 
@@ -274,15 +276,14 @@ class FailoverIT {
         one.script(BackendScript.silent());
         String text = Setup.listener("web", "http", List.of())
                 + Setup.pool(
-                        List.of("timeouts: { connect: 200ms, connect-budget: 200ms }"),
+                        List.of("timeouts: { connect: 300ms, connect-budget: 300ms }"),
                         Setup.zone("a", "primary", one.address()),
                         Setup.zone("b", "backup", two.address()));
         try (TestNode node = TestNode.start(text);
                 RawClient client = node.connect()) {
             client.send(GET);
             Await.until("the request at its endpoint", () -> node.meter("millrace.endpoint.exchanges") == 1);
-            long sentNanos = System.nanoTime();
-            Await.until("the budget is over", () -> System.nanoTime() - sentNanos > 250_000_000);
+            LoopTurns.awaitRunning(Duration.ofMillis(300));
             one.close();
             assertThat(client.response().text()).isEqualTo("two");
         }

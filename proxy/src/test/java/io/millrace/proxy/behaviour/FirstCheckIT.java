@@ -88,9 +88,9 @@ class FirstCheckIT {
     @ValueSource(strings = {"http", "tcp", "udp"})
     void theStandbyServesOnceThePrimarysFirstCheckTimesOut(String protocol) throws Exception {
         a.holdChecks();
-        String check = "health-check: { type: http, interval: 1h, timeout: 400ms, fall: 20 }";
+        String check = "health-check: { type: http, interval: 1h, timeout: 1s, fall: 20 }";
         try (Watched watched = Watched.start(
-                primaryAndStandby(protocol, check, "timeouts: { connect: 300ms, connect-budget: 300ms }"))) {
+                primaryAndStandby(protocol, check, "timeouts: { connect: 900ms, connect-budget: 900ms }"))) {
             assertThat(responderAfter(watched.node().web(), protocol, () -> {})).isEqualTo("b");
             assertThat(a.arrivals()).isZero();
         }

@@ -251,7 +251,9 @@ class GrpcIT {
 
     @Test
     void aBackendThatAnswersTooLateIsUnavailable() throws Exception {
-        node.reload(config(List.of(H2.get(0), "timeouts: { response-head: 300ms }")));
+        // The first call of a server is slow, and might be cancelled before it waits.
+        assertThat(client().unaryCall(SimpleRequest.getDefaultInstance())).isNotNull();
+        node.reload(config(List.of(H2.get(0), "timeouts: { response-head: 1s }")));
         assertThat(failure(neverAnswered()).getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         awaitGivenUp();
     }

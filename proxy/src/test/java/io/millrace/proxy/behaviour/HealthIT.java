@@ -103,7 +103,7 @@ class HealthIT {
             primary.refuse();
             awaitHealth(node, 0, Health.DOWN);
             Await.until(
-                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(15),
                     node::meters,
                     () -> node.meter("millrace.endpoint.health", "zone", "a") == Health.DOWN.ordinal());
             Await.until("the share followed", () -> node.meter("millrace.pool.share", "tier", "1") == 1);

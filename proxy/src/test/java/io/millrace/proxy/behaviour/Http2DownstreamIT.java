@@ -24,6 +24,7 @@ import io.millrace.proxy.testing.Http2Backend;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.Http2Client.Answer;
 import io.millrace.proxy.testing.Http2Client.Frame;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -606,10 +607,10 @@ class Http2DownstreamIT {
     @Test
     void aBlockOfFieldsThatIsNotCompletedEndsTheConnectionInItsTime() throws Exception {
         node.reload(Setup.http(
-                List.of("http2: { enabled: on }", "timeouts: { request-head: 100ms }"), List.of(), backend.address()));
-        try (Http2Client client = connect()) {
+                List.of("http2: { enabled: on }", "timeouts: { request-head: 300ms }"), List.of(), backend.address()));
+        try (Http2Client client =
+                LoopTurns.whilePaused(() -> connect().frame(HEADERS, 0, 1, Http2Client.block(":method", "GET")))) {
             client.next(SETTINGS);
-            client.frame(HEADERS, 0, 1, Http2Client.block(":method", "GET"));
             assertThat(client.ends()).isTrue();
         }
     }
@@ -617,11 +618,14 @@ class Http2DownstreamIT {
     @Test
     void soDoFieldsWhoseOnlyFrameIsNotCompleted() throws Exception {
         node.reload(Setup.http(
-                List.of("http2: { enabled: on }", "timeouts: { request-head: 100ms }"), List.of(), backend.address()));
+                List.of("http2: { enabled: on }", "timeouts: { request-head: 300ms }"), List.of(), backend.address()));
         byte[] fields = Http2Client.bytes(HEADERS, END_HEADERS | END_STREAM, 1, Http2Client.block(request("GET", "/")));
-        try (Http2Client client = connect()) {
+        try (Http2Client client = LoopTurns.whilePaused(() -> {
+            Http2Client begun = connect();
+            begun.send(Arrays.copyOf(fields, fields.length - 1));
+            return begun;
+        })) {
             client.next(SETTINGS);
-            client.send(Arrays.copyOf(fields, fields.length - 1));
             assertThat(client.ends()).isTrue();
         }
         assertThat(node.meter("millrace.http.exchanges.failed", "reason", "head_timeout"))
@@ -631,9 +635,8 @@ class Http2DownstreamIT {
     @Test
     void aConnectionAtRestEndsAfterItsIdleTime() throws Exception {
         node.reload(Setup.http(
-                List.of("http2: { enabled: on }", "timeouts: { client-idle: 100ms }"), List.of(), backend.address()));
-        try (Http2Client client = connect()) {
-            client.get(1, "/");
+                List.of("http2: { enabled: on }", "timeouts: { client-idle: 300ms }"), List.of(), backend.address()));
+        try (Http2Client client = LoopTurns.whilePaused(() -> connect().get(1, "/"))) {
             assertThat(client.answer(1).status()).isEqualTo("200");
             assertThat(client.next(GOAWAY).code()).isZero();
             assertThat(client.ends()).isTrue();

@@ -44,10 +44,14 @@ class Http2LongHeadsIT {
                 Http2Settings.defaultSettings(), call -> call.raw(SHORT_HEADS).ok("short"));
     }
 
-    private void startNode(String... poolLines) throws Exception {
+    private String config(String... poolLines) {
         List<String> lines = new ArrayList<>(List.of("upstream-protocol: h2"));
         lines.addAll(List.of(poolLines));
-        node = TestNode.start(1, Setup.http(List.of(), lines, backend.address()));
+        return Setup.http(List.of(), lines, backend.address());
+    }
+
+    private void startNode(String... poolLines) throws Exception {
+        node = TestNode.start(1, config(poolLines));
         assertThat(node.exchange(GET).text()).isEqualTo("short");
         backend.script(call -> {
             if (call.field(":path").equals("/long")) {
@@ -87,9 +91,10 @@ class Http2LongHeadsIT {
 
     @Test
     void oneThatFindsNoRoomInTimeIsRefused() throws Exception {
-        startNode("http2: { max-connections: 1 }", "timeouts: { connect: 300ms, connect-budget: 300ms }");
+        startNode("http2: { max-connections: 1 }");
         try (RawClient first = node.connect().send(LONG)) {
             Call call = nextHeld();
+            node.reload(config("http2: { max-connections: 1 }", "timeouts: { connect: 300ms, connect-budget: 300ms }"));
             assertThat(node.exchange(LONG).status()).isEqualTo(503);
             assertThat(node.exchange(GET).text()).isEqualTo("short");
             call.ok("long");

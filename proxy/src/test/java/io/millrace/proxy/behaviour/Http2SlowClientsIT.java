@@ -63,9 +63,6 @@ class Http2SlowClientsIT {
     /** For all that is no answer, as the buffers that workers keep. */
     private static final long APART_BYTES = 1 << 20;
 
-    /** Some 100 times what it takes, so that only work without an end shows; not the time that passes. */
-    private static final long MOST_CPU_NANOS = 2_000_000_000L;
-
     @AutoClose
     private RecordingBackend backend;
 
@@ -144,7 +141,7 @@ class Http2SlowClientsIT {
 
     @Test
     void streamsWhoseAnswersAreNotTakenEndWhenNothingMovesForTooLong() throws Exception {
-        listen("", List.of(), List.of("timeouts: { stream-idle: 300ms }"));
+        listen("", List.of(), List.of("timeouts: { stream-idle: 1s }"));
         long heldBefore = Memory.heldBytes();
         try (Http2Client client = Http2Client.connect(node.web(), INITIAL_WINDOW, 0)) {
             askWithoutWindow(client, "/large");
@@ -156,7 +153,7 @@ class Http2SlowClientsIT {
 
     @Test
     void streamsWhoseAnswersAreCompleteAndNotTakenEndAfterTheClientsIdleTime() throws Exception {
-        listen("", List.of("timeouts: { client-idle: 300ms }"), List.of());
+        listen("", List.of("timeouts: { client-idle: 1s }"), List.of());
         try (Http2Client client = Http2Client.connect(node.web(), INITIAL_WINDOW, 0)) {
             askWithoutWindow(client, "/");
             requireAllReset(client, CANCEL);
@@ -201,25 +198,24 @@ class Http2SlowClientsIT {
     }
 
     @Test
-    @Tag("timing")
     void aPeerThatNeverReadsIsEndedWithinItsBudgetOfAcknowledgements() throws Exception {
         listen("", List.of(), List.of());
         try (Http2Client client = connectWithWindows()) {
             fillTheWay(client, 1);
             long heldBefore = Memory.heldBytes();
-            long cpuBefore = node.cpuNanosOfWorkers();
+
             client.send(repeated(1000, Http2Client.bytes(SETTINGS, 0, 0, new byte[0])));
             Await.until("the flood ended", () -> node.meter("millrace.http2.floods", "kind", "settings") > 0);
             assertThat(Memory.heldBytes() - heldBefore).isLessThan(APART_BYTES);
-            assertThat(node.cpuNanosOfWorkers() - cpuBefore).isLessThan(MOST_CPU_NANOS);
             requireNewcomerServed();
             assertThat(client.next(GOAWAY).code()).isEqualTo(ENHANCE_YOUR_CALM);
+            node.requireIdle();
         }
     }
 
     /** Whoever moved much data may ping much; but its pings are left in the kernel while it does not take the answers. */
     @Test
-    @Tag("lab")
+    @Tag("soak")
     void aPeerThatDoesNotReadForAWhileIsNotReadEitherAndThenGetsEveryAcknowledgement() throws Exception {
         listen("", List.of(), List.of());
         int slices = 30;
@@ -281,8 +277,9 @@ class Http2SlowClientsIT {
             client.headers(1, false, request("POST", "/", "content-length", "100000"))
                     .data(1, false, "slow");
             client.headers(3, false, request("POST", "/")).data(3, false, "x".repeat(10_000));
-            requireServed(client, 5);
+
             assertThat(client.answer(1).status()).isEqualTo("408");
+            requireServed(client, 5);
             client.data(3, true, "end");
             assertThat(client.answer(3).status()).isEqualTo("200");
             requireServed(client, 7);

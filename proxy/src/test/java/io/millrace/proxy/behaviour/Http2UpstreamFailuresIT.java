@@ -279,7 +279,7 @@ class Http2UpstreamFailuresIT {
     @Test
     void whoDoesNotSpeakHttp2IsNotSentTheRequest() throws Exception {
         try (RecordingBackend old = RecordingBackend.start(BackendScript.http(request -> Answers.ok("old")))) {
-            startNode(old.address());
+            node.reload(Setup.http(List.of(), List.of("upstream-protocol: h2", "connect-retry: off"), old.address()));
             assertThat(node.exchange(POST).status()).isEqualTo(503);
             assertThat(old.connection(0).received()).doesNotContain("POST");
         }
@@ -312,7 +312,7 @@ class Http2UpstreamFailuresIT {
                 1,
                 Setup.http(
                         List.of(),
-                        List.of("upstream-protocol: h2", "idle-connections: { age: 1s }"),
+                        List.of("upstream-protocol: h2", "idle-connections: { age: 300ms }"),
                         backend.address()));
         assertThat(node.exchange(GET).text()).isEqualTo("sound");
         Await.until("idle connection closed", () -> backend.openConnections() == 0);

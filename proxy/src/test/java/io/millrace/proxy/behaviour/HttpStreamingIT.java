@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(CleanState.class)
 class HttpStreamingIT {
     private static final long BIG = 100_000_000;
-    private static final int STALLED = 50;
+    private static final int STALLED = 16;
     private static final long HELD_BYTES = 128 * 1024;
     private static final long POOLED_BYTES = 32 * 1024 * 1024;
 

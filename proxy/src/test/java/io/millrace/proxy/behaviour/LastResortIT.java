@@ -76,7 +76,7 @@ class LastResortIT {
     @ValueSource(strings = {"", "affinity: { table: { on: source } }"})
     void aLayer4PoolWithoutALeaderRefusesConnections(String poolLine) throws Exception {
         try (Watched watched =
-                leaderAndReplicas("tcp", poolLine + "\n    timeouts: { connect: 200ms, connect-budget: 200ms }")) {
+                leaderAndReplicas("tcp", poolLine + "\n    timeouts: { connect: 300ms, connect-budget: 300ms }")) {
             assertThat(watched.node().exchange(Watched.GET).text()).isEqualTo("a");
             a.failChecks();
             watched.awaitHealth(DOWN, DOWN, DOWN);
@@ -87,7 +87,7 @@ class LastResortIT {
 
     @Test
     void aRefusedConnectIsNotRetriedOnAReplicaAndTheLeaderServesAgainAtOnce() throws Exception {
-        try (Watched watched = leaderAndReplicas("tcp", "timeouts: { connect: 200ms, connect-budget: 200ms }")) {
+        try (Watched watched = leaderAndReplicas("tcp", "timeouts: { connect: 300ms, connect-budget: 300ms }")) {
             a.service.refuse();
             assertThat(RawClient.endingOf(watched.node().web())).isEqualTo(Ending.RESET);
             watched.await(Kind.PANIC_ENTERED);

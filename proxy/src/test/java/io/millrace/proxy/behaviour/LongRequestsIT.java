@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(CleanState.class)
 class LongRequestsIT {
     private static final List<String> SHORT_BODY_GRACE =
-            List.of("http2: { enabled: on }", "timeouts: { request-body: 500ms }");
+            List.of("http2: { enabled: on }", "timeouts: { request-body: 1s }");
     private static final String EARLY_HEAD = "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n";
 
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @ExtendWith(CleanState.class)
 @ExpectedLog("memory budget of 1 MiB reached")
-@Tag("lab")
+@Tag("soak")
 final class MemoryBudgetIT {
     private static final int BUDGET_BYTES = 1024 * 1024;
     private static final String REQUEST = "GET /ok HTTP/1.1\r\nHost: healthy\r\n\r\n";

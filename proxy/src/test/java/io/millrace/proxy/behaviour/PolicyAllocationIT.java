@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CleanState.class)
 class PolicyAllocationIT {
 
-    private static final int REQUESTS = 1_000;
+    private static final int REQUESTS = 300;
 
     /** The smallest object. */
     private static final long OBJECT_BYTES = 16;

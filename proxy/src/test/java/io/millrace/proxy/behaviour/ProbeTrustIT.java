@@ -79,7 +79,7 @@ class ProbeTrustIT {
 
     private static String text(Path caFile, int port) {
         String check = "health-check: { type: tls, ca-file: " + caFile
-                + ", interval: 100ms, timeout: 1s, fast-interval: 50ms, rise: 1, fall: 1, longest-interval: 100ms }";
+                + ", interval: 100ms, timeout: 10s, fast-interval: 50ms, rise: 1, fall: 1, longest-interval: 100ms }";
         return Setup.listener("web", "http", List.of())
                 + Setup.pool(List.of(check), Setup.zone("a", "primary", "127.0.0.1:" + port));
     }

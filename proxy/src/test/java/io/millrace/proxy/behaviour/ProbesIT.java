@@ -130,7 +130,7 @@ class ProbesIT {
             })
     void endAfterTheirTimeoutWhereNothingIsAnswered(String check, String verdict) throws Exception {
         backend.script(BackendScript.silent());
-        try (Watched watched = watched(check, AT_ONCE.replace("1s", "200ms"), backend.address())) {
+        try (Watched watched = watched(check, AT_ONCE.replace("10s", "200ms"), backend.address())) {
             assertThat(verdict(watched)).startsWith(verdict);
         }
     }
@@ -146,7 +146,7 @@ class ProbesIT {
                 Await.holdsWithin(Duration.ofSeconds(1), () -> over.getCount() == 0);
             }
         });
-        try (Watched watched = watched("type: http", AT_ONCE.replace("1s", "300ms"), backend.address())) {
+        try (Watched watched = watched("type: http", AT_ONCE.replace("10s", "300ms"), backend.address())) {
             assertThat(verdict(watched)).isEqualTo("DOWN L7 timed out");
         } finally {
             over.countDown();
@@ -238,8 +238,11 @@ class ProbesIT {
     })
     void askAProgram(String script, String verdict) throws Exception {
         String command = script.replace("= PORT", "= " + backend.port());
-        assertThat(verdictOn("type: command, command: [ /bin/sh, -c, '" + command + "' ]"))
-                .startsWith(verdict);
+        String timing = verdict.endsWith("timed out") ? AT_ONCE.replace("10s", "300ms") : AT_ONCE;
+        try (Watched watched =
+                watched("type: command, command: [ /bin/sh, -c, '" + command + "' ]", timing, backend.address())) {
+            assertThat(verdict(watched)).startsWith(verdict);
+        }
     }
 
     @Test
@@ -346,7 +349,7 @@ class ProbesIT {
                         .reload(Setup.http(
                                 List.of(),
                                 List.of(
-                                        key("type: http, path: /well", AT_ONCE.replace("1s", "1m")),
+                                        key("type: http, path: /well", AT_ONCE.replace("10s", "1m")),
                                         "failover: { slow-start: 0s }"),
                                 late.address(),
                                 backend.address()));

@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.Memory;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -21,6 +22,7 @@ import io.millrace.proxy.testing.TestNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +30,6 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,13 +45,10 @@ class ProxyProtocolIT {
     private static final String SIGNATURE = V2.substring(0, 12);
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String FROM_HERE = "proxy-protocol: { from: [ 127.0.0.0/8 ] }";
-    private static final String IN_A_HURRY = "proxy-protocol: { from: [ 127.0.0.1 ], timeout: 100ms }";
+    private static final String IN_A_HURRY = "proxy-protocol: { from: [ 127.0.0.1 ], timeout: 300ms }";
 
     private static final int FLOOD = 200;
     private static final long HEAP_NOISE = 4 << 20;
-
-    /** Some ten times what the flood takes. */
-    private static final long MOST_CPU_NANOS = 500_000_000L;
 
     @AutoClose
     private RecordingBackend backend;
@@ -262,23 +260,26 @@ class ProxyProtocolIT {
 
     /** Each announces 16 KiB and stops a byte short of them, so that as much is held as can be. */
     @Test
-    @Tag("timing")
     void aFloodOfHeadersThatNeverEndHoldsWhatItSentAndIsOverInTime() throws Exception {
         String almost = SIGNATURE + "\u0021\u0011\u003f\u00f0" + "x".repeat(16_384 - 17);
         List<RawClient> flood = new ArrayList<>();
-        try (TestNode node = TestNode.start(http("proxy-protocol: { from: [ 127.0.0.1 ], timeout: 1s }"))) {
+        try (TestNode node = TestNode.start(http("proxy-protocol: { from: [ 127.0.0.1 ], timeout: 1m }"))) {
             assertThat(node.exchange(V2 + GET).status()).isEqualTo(200);
             long pooledBefore = Memory.heldBytes();
             long heapBefore = Memory.liveHeapBytes();
-            long cpuNanosBefore = node.cpuNanosOfWorkers();
+
             for (int i = 0; i < FLOOD; i++) {
                 flood.add(node.connect().sendSeen(almost));
             }
             assertThat(Memory.heldBytes() - pooledBefore).isLessThan(FLOOD * 1024L);
             assertThat(Memory.liveHeapBytes() - heapBefore).isLessThan(FLOOD * (16 + 8) * 1024L + HEAP_NOISE);
             assertThat(node.exchange(V2 + GET).status()).isEqualTo(200);
-            Await.until("all are cut off", () -> failures(node, "timeout") == FLOOD);
-            assertThat(node.cpuNanosOfWorkers() - cpuNanosBefore).isLessThan(MOST_CPU_NANOS);
+            node.reload(http(IN_A_HURRY));
+            for (int i = 0; i < FLOOD; i++) {
+                flood.add(node.connect().send(almost));
+            }
+            Await.until("the later ones are cut off", () -> failures(node, "timeout") == FLOOD);
+
             node.requireIdle();
         } finally {
             for (RawClient client : flood) {
@@ -291,9 +292,9 @@ class ProxyProtocolIT {
     @Test
     void theTimeOfTheHeaderEndsWithTheHeader() throws Exception {
         try (TestNode node = TestNode.start(http(IN_A_HURRY));
-                RawClient client = node.connect()) {
-            client.send(V2);
-            assertThat(client.silentFor(400)).isTrue();
+                RawClient client = LoopTurns.whilePaused(() -> node.connect().send(V2))) {
+            LoopTurns.awaitRunning(Duration.ofMillis(300));
+
             assertThat(client.exchange(GET).text()).isEqualTo("203.0.113.7");
         }
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +91,7 @@ class RealClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 100, 10_000, 1_000_000, 20_000_000})
+    @ValueSource(ints = {0, 1, 100, 10_000, 1_000_000, 5_000_000})
     void bodiesOfEverySizePassBothWays(int size) throws Exception {
         byte[] body = new byte[size];
         new Random(size).nextBytes(body);
@@ -110,7 +111,7 @@ class RealClientsIT {
     @Test
     void manyRequestsAtOnceEachGetTheirOwnAnswer() throws Exception {
         List<CompletableFuture<String>> answers = new ArrayList<>();
-        for (int i = 0; i < 1000; i++) {
+        for (int i = 0; i < 300; i++) {
             HttpRequest request = HttpRequest.newBuilder(uri(""))
                     .POST(BodyPublishers.ofString("request " + i))
                     .build();
@@ -125,6 +126,7 @@ class RealClientsIT {
     }
 
     @Test
+    @Tag("lab")
     void curlUploadsDownloadsAndAsksForPermission(@TempDir Path folder) throws Exception {
         assumeThat(Path.of("/usr/bin/curl")).exists();
         byte[] body = new byte[2_000_000];

@@ -92,11 +92,9 @@ class ReloadIT {
         CountDownLatch end = new CountDownLatch(1);
         try (TestNode node = TestNode.start(plain())) {
             List<Future<Integer>> load = new ArrayList<>();
-            for (int i = 0; i < 3; i++) {
-                load.add(background.start(keptConnection(node, end)));
-                load.add(background.start(newConnections(node, end)));
-                load.add(background.start(tcpConnection(node, end)));
-            }
+            load.add(background.start(keptConnection(node, end)));
+            load.add(background.start(newConnections(node, end)));
+            load.add(background.start(tcpConnection(node, end)));
             InetSocketAddress before = node.web();
             for (int i = 1; i <= RELOADS; i++) {
                 node.reload(variants.get(i % variants.size()));

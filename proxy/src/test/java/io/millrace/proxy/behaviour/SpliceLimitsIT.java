@@ -40,7 +40,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(60)
 @ExtendWith(CleanState.class)
 @Tag("lab")
-@Tag("timing")
 class SpliceLimitsIT {
 
     private static final int BURST_BYTES = 1024 * 1024;
@@ -48,7 +47,7 @@ class SpliceLimitsIT {
     private static final int BEAT_MILLIS = 100;
 
     /** For longer than the idle limit. */
-    private static final int PIECES = 14;
+    private static final int PIECES = 28;
 
     private static final Payload LARGE = new Payload(1, 16_000_000);
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -98,7 +97,7 @@ class SpliceLimitsIT {
             connection.ending();
         });
         try (TestNode node = TestNode.start(
-                        Setup.tcp(List.of(), List.of("timeouts: { stream-idle: 1s }"), backend.address()));
+                        Setup.tcp(List.of(), List.of("timeouts: { stream-idle: 2500ms }"), backend.address()));
                 RawClient client = RawClient.connect(node.address("db"))) {
             assertThat(bytesUntilTheEnd(client)).isEqualTo(BURST_BYTES + (long) PIECES * PIECE_BYTES);
             Await.until("backend side closed", () -> backend.connection(0).seenEndingOrNull() != null);
@@ -114,7 +113,7 @@ class SpliceLimitsIT {
             connection.ending();
         });
         try (TestNode node = TestNode.start(
-                        Setup.http(List.of(), List.of("timeouts: { stream-idle: 1s }"), backend.address()));
+                        Setup.http(List.of(), List.of("timeouts: { stream-idle: 2500ms }"), backend.address()));
                 RawClient client = node.connect()) {
             client.send(GET);
             assertThat(client.reader().responseHead().status()).isEqualTo(200);
@@ -127,7 +126,7 @@ class SpliceLimitsIT {
     void aRelayWhoseReaderStallsIsCut() throws Exception {
         backend.script(connection -> LARGE.writeTo(connection.out()));
         try (TestNode node = TestNode.start(
-                        Setup.tcp(List.of(), List.of("timeouts: { stream-idle: 500ms }"), backend.address()));
+                        Setup.tcp(List.of(), List.of("timeouts: { stream-idle: 2s }"), backend.address()));
                 RawClient client = RawClient.connect(node.address("db"), 64 * 1024)) {
             client.readExactly(1);
             Await.until("backend cut off", () -> isCut(backend.connection(0)));
@@ -157,16 +156,16 @@ class SpliceLimitsIT {
 
     // ---- least rate of a body -------------------------------------------------------------------------------------
 
-    private TestNode withLeastRate(String rate) throws Exception {
+    private TestNode withLeastRate(String rate, String grace) throws Exception {
         return TestNode.start(Setup.http(
-                List.of("timeouts: { request-body: 500ms }", "limits: { min-body-rate: " + rate + " }"),
+                List.of("timeouts: { request-body: " + grace + " }", "limits: { min-body-rate: " + rate + " }"),
                 List.of(),
                 backend.address()));
     }
 
     @Test
     void aBodyBelowTheLeastRateIsCutThoughItMoves() throws Exception {
-        try (TestNode node = withLeastRate("4MiB");
+        try (TestNode node = withLeastRate("4MiB", "500ms");
                 RawClient client = node.connect()) {
             client.send(upload(100L * BURST_BYTES));
             Future<String> sending = background.start(() -> {
@@ -186,17 +185,17 @@ class SpliceLimitsIT {
 
     @Test
     void aBodyAboveTheLeastRateIsNotCut() throws Exception {
-        long bytes = BURST_BYTES + 15L * PIECE_BYTES;
+        long bytes = BURST_BYTES + (long) PIECES * PIECE_BYTES;
         backend.script(connection -> {
             connection.reader().requestHeadOrNull();
             connection.stream().skipNBytes(bytes);
             connection.send(Answers.ok("all"));
             connection.ending();
         });
-        try (TestNode node = withLeastRate("256KiB");
+        try (TestNode node = withLeastRate("256KiB", "1s");
                 RawClient client = node.connect()) {
             client.send(upload(bytes));
-            sendBurstAndPieces(client.out(), 15);
+            sendBurstAndPieces(client.out(), PIECES);
             assertThat(client.response().text()).isEqualTo("all");
         }
     }
@@ -210,14 +209,15 @@ class SpliceLimitsIT {
             connection.send(Answers.ok("all"));
             connection.ending();
         });
-        try (TestNode node = withLeastRate("12MiB");
+        try (TestNode node = withLeastRate("4MiB", "2s");
                 RawClient client = node.connect()) {
             client.send(upload(LARGE.length()));
             Future<Void> sending = background.start(() -> {
                 LARGE.writeTo(client.out());
                 return null;
             });
-            assertThat(client.silentFor(2500)).isTrue();
+            // Longer than the grace plus the time that the bytes in the socket buffers have earned.
+            assertThat(client.silentFor(5000)).isTrue();
             release.countDown();
             Background.result(sending);
             assertThat(client.response().text()).isEqualTo("all");

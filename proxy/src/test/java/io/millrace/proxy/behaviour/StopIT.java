@@ -93,6 +93,7 @@ class StopIT {
             assertThat(response.text()).isEqualTo("last");
             assertThat(response.closes()).isTrue();
             assertThat(client.ending()).isEqualTo(Ending.FIN);
+            client.halfClose();
             Background.result(stopping);
         }
     }
@@ -104,7 +105,7 @@ class StopIT {
             client.exchange(GET);
             Future<Void> stopping = stopInBackground(LONG);
             assertThat(client.ending()).isEqualTo(Ending.FIN);
-            assertThat(stopping).succeedsWithin(Duration.ofSeconds(5));
+            assertThat(stopping).succeedsWithin(Duration.ofSeconds(20));
         }
     }
 
@@ -132,7 +133,7 @@ class StopIT {
             backend.connection(0);
             Future<Void> stopping = stopInBackground(Duration.ofMillis(300));
             client.ending();
-            assertThat(stopping).succeedsWithin(Duration.ofSeconds(5));
+            assertThat(stopping).succeedsWithin(Duration.ofSeconds(20));
         }
         Await.until("upstream connection closed", () -> refuses(backend));
     }

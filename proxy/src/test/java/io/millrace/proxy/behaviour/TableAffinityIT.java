@@ -220,7 +220,7 @@ class TableAffinityIT {
     @Test
     @Tag("lab")
     void aSessionLastsAsLongAsItsWebSocketAndEndsWhenNobodyUsesIt() throws Exception {
-        String setup = setup("http", "affinity: { table: { on: { cookie: SID }, idle: 1s } }");
+        String setup = setup("http", "affinity: { table: { on: { cookie: SID }, idle: 3s } }");
         try (TestNode node = TestNode.start(setup);
                 RawClient client = RawClient.connect(node.address("in"))) {
             client.send(get("Connection: Upgrade\r\nUpgrade: websocket\r\nLogin: lasting"));

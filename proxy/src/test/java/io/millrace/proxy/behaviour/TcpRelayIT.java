@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** TCP through the proxy: every byte both ways, and every way a connection can end. */
 @ExtendWith(CleanState.class)
 class TcpRelayIT {
-    private static final int STALLED = 50;
+    private static final int STALLED = 16;
     private static final long HELD_BYTES = 128 * 1024;
     private static final long HEAP_NOISE = 4 << 20;
 
@@ -260,13 +261,24 @@ class TcpRelayIT {
     /** The backend accepts more slowly than connections come and go, so its backlog may overflow. */
     @Test
     @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
+    void abortedConnectionsLeaveNothingBehind() throws IOException {
+        abortConnections(500);
+    }
+
+    @Test
+    @Tag("soak")
+    @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
     void tenThousandAbortedConnectionsLeaveNothingBehind() throws IOException {
+        abortConnections(10_000);
+    }
+
+    private void abortConnections(int count) throws IOException {
         try (RawClient warm = connect()) {
             text(warm.send("warm"), 4);
         }
         Await.until("first connection gone", () -> backend.connection(0).seenEndingOrNull() != null);
         int before = OpenDescriptors.count();
-        for (int i = 0; i < 10_000; i++) {
+        for (int i = 0; i < count; i++) {
             RawClient client = connect();
             if (i % 2 == 0) {
                 client.send("x");

@@ -27,7 +27,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,17 +129,21 @@ class TiersIT {
 
     @Test
     void failingBackWaitsForItsHoldDownAndGoesInSteps() throws Exception {
-        try (Watched watched = started("hold-down: 1s, ramp-step: 40%, ramp-interval: 200ms, slow-start: 0s")) {
+        String ramp = ", ramp-step: 40%, ramp-interval: 200ms, slow-start: 0s";
+        try (Watched watched = started("hold-down: 1m" + ramp)) {
             a1.refuse();
             a2.refuse();
             watched.awaitShares(0, 100);
+            long backNanos = System.nanoTime();
             a1.comeBack();
             a2.comeBack();
             watched.awaitHealth(Health.UP, Health.UP);
             assertThat(watched.pool().heldBack()).isTrue();
             assertThat(watched.answers(10)).containsOnlyKeys("b1", "b2");
 
+            watched.node().reload(text("hold-down: 500ms" + ramp, "backup"));
             Transition begun = watched.await(Kind.FAILBACK_BEGUN);
+            assertThat(System.nanoTime() - backNanos).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(500));
             Transition done = watched.await(Kind.FAILBACK_DONE);
             watched.awaitShares(100, 0);
             assertThat(begun.before()).isEqualTo("0/100");
@@ -153,7 +156,7 @@ class TiersIT {
 
     @Test
     void aZoneThatBouncesIsLeftOnce() throws Exception {
-        try (Watched watched = started("hold-down: 1m, slow-start: 0s")) {
+        try (Watched watched = started("overprovisioning: 2, hold-down: 1m, slow-start: 0s")) {
             for (int bounce = 0; bounce < 3; bounce++) {
                 a1.refuse();
                 a2.refuse();
@@ -329,10 +332,10 @@ class TiersIT {
         }
     }
 
+    /** One endpoint can carry its tier, so there is one failover however far apart the two fail. */
     @Test
-    @Tag("timing")
     void aFailoverTellsItsCausesAndHowLongEachStepTook() throws Exception {
-        try (Watched watched = started(TIMELESS)) {
+        try (Watched watched = started("overprovisioning: 2, " + TIMELESS)) {
             a1.refuse();
             a2.refuse();
             watched.requestsUntil(

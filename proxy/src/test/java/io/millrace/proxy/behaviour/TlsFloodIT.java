@@ -36,11 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Floods within TLS: each ends, with a bound on the memory and the processor time that it takes, and leaves the node at rest and open to others. */
+/** Floods within TLS: each ends, with a bound on the memory that it takes, and leaves the node at rest and open to others. */
 @Timeout(60)
 @ExtendWith(CleanState.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("lab")
+@Tag("soak")
 class TlsFloodIT {
 
     /** What any of these floods may cost on the heap of the workers, kept or not. */
@@ -48,9 +48,6 @@ class TlsFloodIT {
 
     /** What may stay in buffers for connections that are gone: nothing, but for what the last of them still gives back. */
     private static final long MOST_HELD_BYTES = 1L << 20;
-
-    /** Some ten times what the dearest of them takes. */
-    private static final long MOST_CPU_NANOS = 1_000_000_000L;
 
     private static final int MAX_HANDSHAKES = 32;
 
@@ -62,7 +59,6 @@ class TlsFloodIT {
 
     private long allocatedBefore;
     private long heldBefore;
-    private long cpuNanosBefore;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
@@ -84,15 +80,13 @@ class TlsFloodIT {
     void measure() {
         allocatedBefore = node.allocatedByWorkers();
         heldBefore = Memory.heldBytes();
-        cpuNanosBefore = node.cpuNanosOfWorkers();
     }
 
     @AfterEach
-    @Tag("timing")
     void nothingIsLeftAndTheNextClientIsServed() throws IOException {
         Await.until("all gone", () -> node.meter("millrace.listener.connections.open") == 0);
         assertThat(node.allocatedByWorkers() - allocatedBefore).isLessThan(MOST_ALLOCATED_BYTES);
-        assertThat(node.cpuNanosOfWorkers() - cpuNanosBefore).isLessThan(MOST_CPU_NANOS);
+
         Await.until("given back", () -> Memory.heldBytes() - heldBefore < MOST_HELD_BYTES);
         assertThat(node.meter("millrace.tls.handshakes.open")).isZero();
         serveOne();

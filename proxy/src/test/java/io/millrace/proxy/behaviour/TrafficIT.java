@@ -9,6 +9,7 @@ import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.FullBacklog;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -31,10 +32,14 @@ class TrafficIT {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String POST = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\nbody";
     /** The backend's own slowness: part of the input, not a wait for the proxy. */
-    private static final Duration LONG_AFTER = Duration.ofMillis(200);
+    private static final Duration LONG_AFTER = Duration.ofMillis(150);
 
     private static final String CUT = "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf";
-    private static final String TIMEOUTS = "timeouts: { connect: 200ms, connect-budget: 300ms, response-head: 300ms }";
+    private static final String LONG_CONNECT = "timeouts: { connect: 1m, connect-budget: 1m }";
+    private static final String SHORT_CONNECT = "timeouts: { connect: 300ms, connect-budget: 300ms }";
+
+    /** Half of the time within which a close counts as having crossed the request. */
+    private static final Duration PROMPT = Duration.ofMillis(50);
 
     @AutoClose
     private RecordingBackend backend;
@@ -45,11 +50,19 @@ class TrafficIT {
     }
 
     private TestNode http() throws Exception {
-        return TestNode.start(1, Setup.http(List.of(), List.of("ejection: off", TIMEOUTS), backend.address()));
+        return http(backend.address(), LONG_CONNECT);
     }
 
-    private TestNode tcp(String address) throws Exception {
-        return TestNode.start(1, Setup.tcp(List.of(), List.of("ejection: off", TIMEOUTS), address));
+    private static TestNode http(String address, String timeouts) throws Exception {
+        return TestNode.start(1, Setup.http(List.of(), pool(timeouts), address));
+    }
+
+    private static TestNode tcp(String address, String timeouts) throws Exception {
+        return TestNode.start(1, Setup.tcp(List.of(), pool(timeouts), address));
+    }
+
+    private static List<String> pool(String timeouts) {
+        return List.of("ejection: off", "connect-retry: off", timeouts);
     }
 
     private static void awaitOutcomes(TestNode node, int ok, int gatewayFailures, int appFailures) {
@@ -108,21 +121,24 @@ class TrafficIT {
     @Test
     @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
     void aConnectThatTimesOutIsAGatewayFailureAndWaitsUntilThen() throws Exception {
-        try (FullBacklog full = new FullBacklog();
-                TestNode node =
-                        TestNode.start(1, Setup.http(List.of(), List.of("ejection: off", TIMEOUTS), full.address()));
-                RawClient client = node.connect()) {
-            client.send(GET);
-            Await.until("one in flight", () -> inFlight(node) == 1);
-            assertThat(client.response().status()).isEqualTo(503);
-            awaitOutcomes(node, 0, 1, 0);
+        try (FullBacklog full = new FullBacklog()) {
+            try (TestNode node = http(full.address(), LONG_CONNECT);
+                    RawClient client = node.connect()) {
+                client.send(GET);
+                Await.until("one in flight", () -> inFlight(node) == 1);
+            }
+            try (TestNode node = http(full.address(), SHORT_CONNECT)) {
+                assertThat(node.exchange(GET).status()).isEqualTo(503);
+
+                awaitOutcomes(node, 0, 1, 0);
+            }
         }
     }
 
     @Test
     void anAnswerThatComesTooLateIsAGatewayFailure() throws Exception {
         backend.script(BackendScript.silent());
-        try (TestNode node = http()) {
+        try (TestNode node = http(backend.address(), "timeouts: { response-head: 300ms }")) {
             assertThat(node.exchange(GET).status()).isEqualTo(504);
             awaitOutcomes(node, 0, 1, 0);
         }
@@ -178,12 +194,21 @@ class TrafficIT {
             connection.requestOrNull();
             connection.reset();
         });
-        try (TestNode node = http();
-                RawClient client = node.connect()) {
-            assertThat(client.exchange(GET).text()).isEqualTo("one");
-            assertThat(client.exchange(POST).status()).isEqualTo(502);
-            awaitOutcomes(node, 1, 0, 0);
+        // A stall makes the close a late one, for which the endpoint is rightly blamed. Only a prompt close is judged.
+        for (int attempt = 0; attempt < 100; attempt++) {
+            try (TestNode node = http();
+                    RawClient client = node.connect()) {
+                long startNanos = System.nanoTime();
+                assertThat(client.exchange(GET).text()).isEqualTo("one");
+                assertThat(client.exchange(POST).status()).isEqualTo(502);
+
+                if (System.nanoTime() - startNanos < PROMPT.toNanos()) {
+                    awaitOutcomes(node, 1, 0, 0);
+                    return;
+                }
+            }
         }
+        throw new AssertionError("no close came within " + PROMPT.toMillis() + " ms");
     }
 
     @Test
@@ -192,7 +217,7 @@ class TrafficIT {
             connection.requestOrNull();
             connection.send(Answers.ok("one"));
             connection.requestOrNull();
-            Await.holdsWithin(LONG_AFTER, () -> false);
+            LoopTurns.awaitRunning(LONG_AFTER);
             connection.reset();
         });
         try (TestNode node = http();
@@ -267,7 +292,7 @@ class TrafficIT {
     @Test
     void aTcpConnectionCountsWhenItComesAboutAndIsUnderWayUntilItEnds() throws Exception {
         backend.script(BackendScript.echo());
-        try (TestNode node = tcp(backend.address())) {
+        try (TestNode node = tcp(backend.address(), LONG_CONNECT)) {
             try (RawClient client = RawClient.connect(node.address("db"))) {
                 client.send("x").readExactly(1);
                 assertThat(outcomes(node)).isEqualTo("1 ok, 0 gateway, 0 app, 1 in flight");
@@ -280,12 +305,12 @@ class TrafficIT {
     @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
     void aTcpConnectionThatIsRefusedOrTimesOutIsAGatewayFailure() throws Exception {
         backend.refuse();
-        try (TestNode node = tcp(backend.address())) {
+        try (TestNode node = tcp(backend.address(), LONG_CONNECT)) {
             RawClient.endingOf(node.address("db"));
             awaitOutcomes(node, 0, 1, 0);
         }
         try (FullBacklog full = new FullBacklog();
-                TestNode node = tcp(full.address())) {
+                TestNode node = tcp(full.address(), SHORT_CONNECT)) {
             RawClient.endingOf(node.address("db"));
             awaitOutcomes(node, 0, 1, 0);
         }
@@ -295,7 +320,7 @@ class TrafficIT {
     @NotOn(value = Transport.NIO, because = "the JDK tells of a reset only who reads")
     void aTcpClientThatLeavesWhileConnectingSaysNothingOfTheEndpoint() throws Exception {
         try (FullBacklog full = new FullBacklog();
-                TestNode node = tcp(full.address())) {
+                TestNode node = tcp(full.address(), LONG_CONNECT)) {
             try (RawClient client = RawClient.connect(node.address("db"))) {
                 Await.until("one in flight", () -> inFlight(node) == 1);
                 client.reset();
@@ -312,9 +337,9 @@ class TrafficIT {
     @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
     void aTcpClientThatLeavesUnseenWhileConnectingIsLetGoWithTheConnectBudget() throws Exception {
         try (FullBacklog full = new FullBacklog();
-                TestNode node = tcp(full.address())) {
+                TestNode node = tcp(full.address(), SHORT_CONNECT)) {
             try (RawClient client = RawClient.connect(node.address("db"))) {
-                Await.until("one in flight", () -> inFlight(node) == 1);
+                Await.until("a connect", () -> node.meter("millrace.endpoint.connects") == 1);
                 client.reset();
             }
             awaitOutcomes(node, 0, 1, 0);

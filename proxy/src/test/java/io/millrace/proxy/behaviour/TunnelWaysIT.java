@@ -182,7 +182,8 @@ class TunnelWaysIT {
             names = {IN_CLEAR_TEXT, "FROM_HTTP(.)_TO_HTTP\\1_OVER_TLS"})
     void oneThatIsSilentEndsAfterItsOwnIdleTime(TunnelWay taken) throws Exception {
         start(taken, List.of(), List.of("timeouts: { tunnel-idle: 80ms, stream-idle: 1h }"));
-        try (TunnelClient client = opened()) {
+        try (TunnelClient client = open()) {
+            assertThat(client.agreed()).isTrue();
             assertThat(client.ending()).isEqualTo(Ending.FIN);
             awaitEnding(Ending.FIN);
         }

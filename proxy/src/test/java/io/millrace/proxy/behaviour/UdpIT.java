@@ -199,11 +199,14 @@ class UdpIT {
 
     @Test
     void aFlowEndsWhenItIsIdle() throws Exception {
-        start("idle-timeout: 100ms", one);
+        start("", one);
         client.ask("hello");
+
+        millrace.reload(config("127.0.0.1:0", "idle-timeout: 100ms", endpoints(one)));
         Await.until("flow ended", () -> ended("idle") == 1 && open() == 0);
         assertThat(millrace.meter("millrace.connections.open")).isZero();
         assertThat(millrace.meter("millrace.endpoint.in.flight")).isZero();
+        millrace.reload(config("127.0.0.1:0", "", endpoints(one)));
         assertThat(client.ask("again")).isEqualTo("one:again");
     }
 
@@ -245,7 +248,7 @@ class UdpIT {
     @Test
     @ExpectedLog("ENDPOINT_DOWN")
     void aFlowWhoseEndpointIsFoundDownGoesToAnother() throws Exception {
-        String check = "health-check: { type: udp, send: x, interval: 100ms, timeout: 100ms, fall: 1 }, ";
+        String check = "health-check: { type: udp, send: x, interval: 100ms, timeout: 500ms, fall: 3 }, ";
         millrace = TestNode.start("listeners: [ { name: dns, bind: 127.0.0.1:0, protocol: udp, pool: app } ]\n"
                 + pool(check, endpoints(one, two)));
         client = UdpClient.of(millrace.address("dns"));
@@ -278,9 +281,17 @@ class UdpIT {
         millrace = TestNode.start(1, withTable("127.0.0.1:0", on, endpoints(one, two)));
     }
 
+    /** Shortens the idle timeout only meanwhile, so that no flow ends while its response is on the way. */
+    private void letFlowsExpire(int total) throws Exception {
+        String lasting = withTable("127.0.0.1:0", "flow", endpoints(one, two));
+        millrace.reload(lasting.replace("idle-timeout: 1h", "idle-timeout: 100ms"));
+        Await.until("flows ended", () -> ended("idle") == total);
+        millrace.reload(lasting);
+    }
+
     private static String withTable(String bind, String on, String endpoints) {
         return "listeners: [ { name: dns, bind: \"" + bind
-                + "\", protocol: udp, pool: app, udp: { idle-timeout: 100ms } } ]\n"
+                + "\", protocol: udp, pool: app, udp: { idle-timeout: 1h } } ]\n"
                 + pool("affinity: { table: { on: " + on + " }, on-down: fail }, ", endpoints);
     }
 
@@ -296,8 +307,7 @@ class UdpIT {
             String own = first.ask("a");
             assertThat(second.ask("a")).isNotEqualTo(own);
             for (int flows = 2; flows < 4; flows++) {
-                int all = flows;
-                Await.until("flows ended", () -> ended("idle") == all);
+                letFlowsExpire(flows);
                 assertThat(first.ask("a")).isEqualTo(own);
             }
         }
@@ -310,7 +320,7 @@ class UdpIT {
         startWithTable("flow");
         client = UdpClient.of(millrace.address("dns"));
         String own = client.ask("a");
-        Await.until("its flow ended", () -> ended("idle") == 1);
+        letFlowsExpire(1);
         assertThat(client.ask("a")).isEqualTo(own);
         assertThat(millrace.meter("millrace.pool.affinity.given")).isEqualTo(1);
     }
@@ -524,11 +534,11 @@ class UdpIT {
         assertThat(client.ask("hello")).isEqualTo("one:hello");
     }
 
-    /** In the lab, since its three seconds of idle time may pass on a starved machine before the node stops. */
+    /** In the lab, because it waits for an idle timeout that must outlast a stall. */
     @Test
     @Tag("lab")
     void aStopLetsFlowsGoOnUntilTheyAreIdleAndBeginsNoOther() throws Exception {
-        start("idle-timeout: 3s", one);
+        start("idle-timeout: 5s", one);
         InetSocketAddress server = millrace.address("dns");
         client.ask("hello");
         Thread stop = new Thread(() -> millrace.stop(Duration.ofSeconds(20)));

@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 record Watched(TestNode node) implements AutoCloseable {
     static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
-    /** Settings of a check that decides at once. */
+    /** Settings of a check that decides at once, and does not take a stalled backend thread for a failure. */
     static final String AT_ONCE =
-            "interval: 100ms, timeout: 1s, fast-interval: 50ms, longest-interval: 100ms, rise: 1, fall: 1";
+            "interval: 100ms, timeout: 10s, fast-interval: 50ms, longest-interval: 100ms, rise: 1, fall: 1";
 
     private static final Duration BOUND = Duration.ofSeconds(15);
 

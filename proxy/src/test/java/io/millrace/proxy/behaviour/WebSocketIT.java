@@ -115,7 +115,7 @@ class WebSocketIT {
 
     @Test
     void anIdleOneEndsAfterItsOwnIdleTime() throws Exception {
-        node.reload(Setup.http(List.of(), List.of("timeouts: { tunnel-idle: 300ms }"), server.address()));
+        node.reload(Setup.http(List.of(), List.of("timeouts: { tunnel-idle: 1s }"), server.address()));
         try (ChatClient chat = open()) {
             assertThat(chat.text("one", true).next().text()).isEqualTo("one");
             assertThat(chat.next().kind()).isIn("close", "error");

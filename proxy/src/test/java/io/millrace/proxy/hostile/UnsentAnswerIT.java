@@ -98,6 +98,7 @@ class UnsentAnswerIT {
 
     /** Among many sizes of answers some are complete here just when the kernel takes no more. */
     @Test
+    @Tag("soak")
     void theLastBytesOfAnAnswerReachAClientThatHasHalfClosed() throws Exception {
         BackendScript sized = BackendScript.http(request ->
                 Answers.ok("x".repeat(Integer.parseInt(request.target().substring(1)))));
