@@ -84,6 +84,8 @@
     <jvm.unsafe></jvm.unsafe>
     <!-- Tests end before it pays to compile them well, or to collect garbage on several threads. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>
+    <!-- Netty passes each TLS key through a key store in memory, whose password hashing would dominate the TLS tests. -->
+    <jvm.test>-Xmx1g -Dio.netty.leakDetection.level=paranoid -Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.test>
     <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
     <test.releaseTags>soak | conformance | packages | benchmarks</test.releaseTags>
     <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
@@ -342,7 +344,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} ${jvm.test}</argLine>
             <forkCount>${test.unitForks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
@@ -356,7 +358,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} ${jvm.test}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
