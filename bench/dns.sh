@@ -23,7 +23,7 @@ for each in dnsperf gdnsd dig nginx taskset; do
   command -v "$each" >/dev/null || fail "$each is missing (try: apt-get install dnsperf gdnsd bind9-dnsutils nginx-light)"
 done
 if [[ -z ${MILLRACE_DNS_PROGRAM:-} ]]; then
-  mvn -B -q -Dstyle.color=never -f "$home/pom.xml" -pl proxy -am -DskipTests -Dlint.skip -Dpackages.skip package </dev/null >&2
+  mvn -B -q -Dstyle.color=never -f "$home/pom.xml" -pl proxy -am -DskipTests -Dpackages.skip package </dev/null >&2
 fi
 work=$(mktemp -d)
 trap 'kill "${pid[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT

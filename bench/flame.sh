@@ -13,7 +13,7 @@ set -euo pipefail
 home=$(dirname -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")")
 classpath=$home/bench/target/flame.classpath
 [[ -f $classpath && ! $home/bench/pom.xml -nt $classpath ]] ||
-  mvn -B -q -f "$home/pom.xml" -pl bench -am -DskipTests -Dlint.skip test-compile dependency:build-classpath \
+  mvn -B -q -f "$home/pom.xml" -pl bench -am -DskipTests test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/flame.classpath </dev/null >&2
 # shellcheck source=bench/jvm.sh
 source "$home/bench/jvm.sh"

@@ -24,7 +24,7 @@ build_classpath() {
   local home=$1
   classpath=${MILLRACE_BENCH_CLASSPATH:-}
   [[ -z $classpath ]] || return 0
-  mvn -B -q -Dstyle.color=never -f "$home/pom.xml" -pl bench -am -DskipTests -Dlint.skip -Dpackages.skip package dependency:build-classpath \
+  mvn -B -q -Dstyle.color=never -f "$home/pom.xml" -pl bench -am -DskipTests -Dpackages.skip package dependency:build-classpath \
     -Dmdep.outputFile=target/classpath </dev/null >&2
   classpath=$home/bench/target/classes:$home/healthcheck/target/classes:$home/sessionsync/target/classes
   classpath+=:$home/gtm/target/classes:$home/proxy/target/classes:$(<"$home/bench/target/classpath")

@@ -17,7 +17,7 @@ for folder in /usr/lib/jvm/*; do
   [[ ! -x $folder/bin/javac ]] || java=$folder/bin/java
 done
 [[ -f $home/bench/target/classes/io/millrace/bench/start/StartBench.class ]] ||
-  mvn -q -f "$home/pom.xml" -pl bench -am -DskipTests -Dlint.skip compile
+  mvn -q -f "$home/pom.xml" -pl bench -am -DskipTests compile
 MILLRACE_ARCHIVE=${MILLRACE_ARCHIVE:-now} "$home/bin/millrace" version
 
 pin=() apart=()

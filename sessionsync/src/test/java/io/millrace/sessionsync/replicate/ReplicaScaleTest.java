@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A million sessions: all nodes' work in one thread, so the printed times are those of the processor, with no network between.
  *
- * <p>With ten million: {@code _JAVA_OPTIONS=-Xmx6g mvn -Dtest.scope=soak -pl sessionsync -Dtest=ReplicaScaleTest -Dmillrace.sessions=10000000 test}.
+ * <p>With ten million: {@code _JAVA_OPTIONS=-Xmx6g mvn -Psoak -pl sessionsync -Dtest=ReplicaScaleTest -Dmillrace.sessions=10000000 test}.
  */
 @Tag("soak")
 class ReplicaScaleTest {
