@@ -479,7 +479,7 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
 
     @Override
     public void openOneMore(Endpoint endpoint) {
-        new SharedOpening(http, pool, endpoint, awaited).start(settings.bufferBytes());
+        new SharedOpening(http, pool, endpoint, awaited, begunNanos).start(settings.bufferBytes());
     }
 
     private void sendOver(SharedUpstream shared) {
@@ -616,6 +616,11 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     }
 
     @Override
+    public boolean excuses(ConnectFailure failure) {
+        return failure.mayBeOwnNetwork() && worker.cutOffSince(begunNanos);
+    }
+
+    @Override
     public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
         connecting = null;
         awaited = null;
@@ -623,7 +628,7 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
             exchange.fail(Failure.OUT_OF_RESOURCES);
             return;
         }
-        if (retry == null) {
+        if (retry == null && !excuses(failure)) {
             passage.failed(worker.nowNanos());
         } else {
             passage.end();

@@ -1,5 +1,6 @@
 package io.millrace.proxy.http;
 
+import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.client.Client;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.http.wire.Head;
@@ -80,6 +81,10 @@ final class SessionBond {
 
     /** An answer has come: what it gives the client to be recognised by leads to {@code endpoint} from now on. */
     void answered(ResponseHead answer, Endpoint endpoint, long nowNanos) {
+        // A connection alone proves nothing: it may have been idle since before the network failed.
+        if (session.moving() && Answer.ofStatus(answer.status()) != Answer.GATEWAY_FAILURE) {
+            session.accepted(endpoint);
+        }
         if (table.on() == On.HEADER) {
             learn(answer, HeadPart.header(answer, table.name()), endpoint, nowNanos);
         } else if (table.on() == On.COOKIE) {

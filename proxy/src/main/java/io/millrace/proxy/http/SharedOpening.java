@@ -32,18 +32,23 @@ final class SharedOpening extends Deadline
     private final Pool pool;
     private final Endpoint endpoint;
     private final SharedUpstreams shared;
+    private final long wantedNanos;
     private Connecting connecting;
     private Http2Upstream greeting;
     private long startedNanos;
     private int bufferBytes;
 
-    /** @param shared where the connection is to stand */
-    SharedOpening(HttpWorker http, Pool pool, Endpoint endpoint, SharedUpstreams shared) {
+    /**
+     * @param shared where the connection is to stand
+     * @param wantedNanos since when the request that asks for it has looked for a connection
+     */
+    SharedOpening(HttpWorker http, Pool pool, Endpoint endpoint, SharedUpstreams shared, long wantedNanos) {
         this.http = http;
         this.worker = http.worker();
         this.pool = pool;
         this.endpoint = endpoint;
         this.shared = shared;
+        this.wantedNanos = wantedNanos;
     }
 
     void start(int bufferBytes) {
@@ -76,6 +81,11 @@ final class SharedOpening extends Deadline
             socket.close();
             fail(ConnectFailure.NOT_HTTP2);
         }
+    }
+
+    @Override
+    public boolean excuses(ConnectFailure failure) {
+        return failure.mayBeOwnNetwork() && worker.cutOffSince(wantedNanos);
     }
 
     @Override

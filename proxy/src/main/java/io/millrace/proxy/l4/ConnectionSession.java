@@ -67,6 +67,13 @@ final class ConnectionSession {
                 : session.chooseOrNull(tried, hashKey, nowNanos);
     }
 
+    /** {@code endpoint} has accepted the connection. A TLS session moves only if the endpoint resumes it. */
+    void connected(Endpoint endpoint) {
+        if (answer == null) {
+            session.accepted(endpoint);
+        }
+    }
+
     /** Whether {@link #answered} is to be told of the answer. */
     boolean readsAnswer() {
         return answer != null;

@@ -343,6 +343,9 @@ public final class TcpDownstream extends ProtocolConnection
         passage.answered(Answer.OK, nowNanos);
         course.found(endpoint.tally(), nowNanos);
         endpoint.reached();
+        if (session != null) {
+            session.connected(endpoint);
+        }
         endpoint.exchanges().increment();
         LinkLease.countRequest(upstream);
         long idleNanos = pool.timeouts().relayIdle().toNanos();
@@ -452,6 +455,11 @@ public final class TcpDownstream extends ProtocolConnection
     public void onSent() {}
 
     @Override
+    public boolean excuses(ConnectFailure failure) {
+        return failure.mayBeOwnNetwork() && worker.cutOffSince(acceptedNanos);
+    }
+
+    @Override
     public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
         connecting = null;
         if (!failure.blamesEndpoint()) {
@@ -459,7 +467,7 @@ public final class TcpDownstream extends ProtocolConnection
             reset(By.RESOURCES);
             return;
         }
-        if (retry == null) {
+        if (retry == null && !excuses(failure)) {
             passage.failed(worker.nowNanos());
         }
         course.retried();

@@ -45,6 +45,7 @@ public final class Worker {
     private long ranNanos;
     private volatile long ticks;
     private volatile boolean batchesEvents;
+    private volatile long cutOffNanos = NanoClock.now();
 
     Worker(
             int index,
@@ -142,6 +143,16 @@ public final class Worker {
     /** Whether {@link #endKeepAlive} was called. Threading: the worker. */
     public boolean endsKeepAlive() {
         return endsKeepAlive;
+    }
+
+    /** Notes that the node lost all its cluster peers at about {@code atNanos}. Threading: any. */
+    public void markCutOff(long atNanos) {
+        cutOffNanos = atNanos;
+    }
+
+    /** Whether the node has lost all its cluster peers since a request or connection arrived at {@code arrivedNanos}. */
+    public boolean cutOffSince(long arrivedNanos) {
+        return arrivedNanos - cutOffNanos < 0;
     }
 
     /** Turns {@link EventBatching} on or off. Threading: any. */

@@ -386,7 +386,7 @@ public final class Node {
     /** Takes no client before the sessions and overrides of a cluster are here. An address that is in use is reported at once. */
     private void joinCluster(Config config, TlsSetup setup, Consumer<Node> waits) throws NodeReloadException {
         try {
-            cluster = NodeCluster.startOrNull(config, setup.cluster());
+            cluster = NodeCluster.startOrNull(config, setup.cluster(), workers.all());
         } catch (EngineException e) {
             throw new NodeReloadException(e.getMessage());
         }

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.DetectionProfile;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.decision.Decisions;
 import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.session.HashSecret;
 import io.millrace.proxy.session.PoolTables;
 import io.millrace.proxy.socket.QuickRetransmission;
@@ -54,17 +55,24 @@ public final class NodeCluster implements AutoCloseable {
     private final long authority;
     private final AtomicReference<Long> firstAuthority;
     private final Replication replication;
+    private final CutOffWatch cutOff;
 
     private NodeCluster(
-            ClusterConfig started, long authority, AtomicReference<Long> firstAuthority, Replication replication) {
+            ClusterConfig started,
+            long authority,
+            AtomicReference<Long> firstAuthority,
+            Replication replication,
+            List<Worker> workers) {
         this.started = started;
         this.authority = authority;
         this.firstAuthority = firstAuthority;
         this.replication = replication;
+        this.cutOff = new CutOffWatch(workers, detection(started.detection()));
+        replication.watchLinks(cutOff);
     }
 
     /** Joins the cluster of a configuration, beside the start; null when there is none. */
-    static NodeCluster startOrNull(Config config, ClusterTls tls) throws EngineException {
+    static NodeCluster startOrNull(Config config, ClusterTls tls, List<Worker> workers) throws EngineException {
         ClusterConfig cluster = config.cluster();
         if (cluster == null) {
             return null;
@@ -100,7 +108,7 @@ public final class NodeCluster implements AutoCloseable {
             tls.engine(replication::renew);
         }
         long authority = HashSecret.numberOf(tls == null ? new byte[0] : tls.authority());
-        return new NodeCluster(cluster, authority, firstAuthority, replication);
+        return new NodeCluster(cluster, authority, firstAuthority, replication, workers);
     }
 
     private static Detection detection(DetectionProfile profile) {
@@ -182,7 +190,7 @@ public final class NodeCluster implements AutoCloseable {
 
     /** See {@link Replication#watchLinks}. */
     void watchLinks(Consumer<List<PeerLink>> watcher) {
-        replication.watchLinks(watcher);
+        replication.watchLinks(cutOff.andThen(watcher));
     }
 
     /** This node's name in the cluster. */

@@ -17,7 +17,7 @@ public final class ClientSession extends Deadline {
 
     /*
      *   begin ──session──> its endpoint can be used ──────────────────────────> goes there
-     *     │                   └──cannot──> rebind: another one, bound to that from now on; fail: none
+     *     │                   └──cannot──> rebind: another one, bound to that once it accepts the client; fail: none
      *     └──none──> any endpoint, bound to that; or to the one that another connection of the client was quicker to be bound to
      *
      * A client that was bound only now has nothing yet at its endpoint: if that cannot be reached it goes elsewhere, whatever the
@@ -38,6 +38,10 @@ public final class ClientSession extends Deadline {
     /** The endpoint that the client is bound to by now. */
     private long bound;
 
+    /** Whether the client was sent to another endpoint than that of its session, which has not moved yet. */
+    private boolean moving;
+
+    private long begunNanos;
     private AffinityOutcome outcome;
 
     public ClientSession(Worker worker) {
@@ -49,6 +53,7 @@ public final class ClientSession extends Deadline {
         beginUnrecognised(of, by);
         kind = newKind;
         key = newKey;
+        begunNanos = nowNanos;
         found = seat.endpoint(kind, key, nowNanos);
         if (found != NONE) {
             bound(found);
@@ -67,29 +72,83 @@ public final class ClientSession extends Deadline {
         kind = null;
         found = NONE;
         bound = NONE;
+        moving = false;
         outcome = null;
     }
 
-    /** The endpoint for the client, which is bound to it from now on; null when there is none. Arguments: {@link Pool#pickOrNull}. */
+    /**
+     * The endpoint for the client; null when there is none. A new client is bound to it at once, and one that has a session by
+     * {@link #accepted}. Arguments: {@link Pool#pickOrNull}.
+     */
     public Endpoint pickOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
         Endpoint picked = chooseOrNull(tried, hashKey, nowNanos);
-        return picked == null || kind == null ? picked : bind(picked, nowNanos);
+        if (picked == null || kind == null) {
+            return picked;
+        }
+        if (found == NONE) {
+            return bind(picked, nowNanos);
+        }
+        return moving ? agreeOnTarget(picked, tried, nowNanos) : picked;
     }
 
     /** As {@link #pickOrNull}, but binds nobody: {@link #settle} may follow. */
     public Endpoint chooseOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
         int place = found == NONE ? -1 : table.placeOf(found);
         if (place < 0) {
+            moving = found != NONE;
             return pool.pickOrNull(worker, tried, hashKey, nowNanos);
         }
         Endpoint picked = pool.pickBoundOrNull(worker, place, tried, hashKey, nowNanos);
-        outcome = pool.isAt(place, picked) ? AffinityOutcome.KEPT : AffinityOutcome.UNUSABLE;
+        moving = !pool.isAt(place, picked);
+        outcome = moving ? AffinityOutcome.UNUSABLE : AffinityOutcome.KEPT;
         return picked;
+    }
+
+    /** Sends the concurrent connections of a client to one endpoint while its session has not moved yet. */
+    private Endpoint agreeOnTarget(Endpoint picked, List<Endpoint> tried, long nowNanos) {
+        long name = name(picked);
+        long proposed = seat.propose(kind, key, name, NONE, nowNanos);
+        if (proposed == name) {
+            return picked;
+        }
+        int place = table.placeOf(proposed);
+        boolean untried =
+                place >= 0 && (tried == null || !tried.contains(pool.endpoints().get(place)));
+        Endpoint target = untried ? pool.keptOrNull(worker, place, nowNanos) : null;
+        if (target != null) {
+            return target;
+        }
+        seat.propose(kind, key, name, proposed, nowNanos);
+        return picked;
+    }
+
+    /** Whether the session waits for {@link #accepted} to move. */
+    public boolean moving() {
+        return moving;
+    }
+
+    /**
+     * {@code endpoint} has accepted the client, so the session moves there if it is {@link #moving}. It stays if another connection
+     * has moved it first, or if this node was cut off meanwhile: the client may have gone on through another node.
+     */
+    public void accepted(Endpoint endpoint) {
+        if (!moving || worker.cutOffSince(begunNanos)) {
+            return;
+        }
+        moving = false;
+        long nowNanos = worker.nowNanos();
+        long name = name(endpoint);
+        long current = seat.endpoint(kind, key, nowNanos);
+        if (current != name && (current == found || current == NONE)) {
+            seat.rebind(kind, key, name, nowNanos);
+            given();
+        }
+        bound = name;
     }
 
     private Endpoint bind(Endpoint picked, long nowNanos) {
         long name = name(picked);
-        if (name == bound) {
+        if (name == bound || (bound != NONE && worker.cutOffSince(begunNanos))) {
             return picked;
         }
         given();
@@ -125,6 +184,11 @@ public final class ClientSession extends Deadline {
 
     /** An answer of {@code endpoint} says that its client is recognised by the hash {@code newKey} from now on. */
     public void learn(long newKey, Endpoint endpoint, long nowNanos) {
+        if (moving && newKey == key) {
+            accepted(endpoint);
+            return;
+        }
+        moving = false;
         kind = KeyKind.HASH64;
         key = newKey;
         settle(endpoint, nowNanos);

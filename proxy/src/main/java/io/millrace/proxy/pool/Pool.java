@@ -209,9 +209,25 @@ public final class Pool {
             if (affinity.failsWhenDown() && lanes.keeps(place) && restarting(endpoints[place], nowNanos)) {
                 return endpoints[place];
             }
+            if (!affinity.failsWhenDown() && lanes.keeps(place) && allInBackoff(nowNanos)) {
+                counters.affinity().kept().increment();
+                counters.picks().count(worker.index(), tiers[place]);
+                return endpoints[place];
+            }
             counters.affinity().unusable().increment();
         }
         return affinity.failsWhenDown() && !onIdleTier(place) ? null : pickOrNull(worker, tried, key, nowNanos);
+    }
+
+    /** Whether every endpoint in service is in connect backoff, so that none is a better choice than a client's own. */
+    private boolean allInBackoff(long nowNanos) {
+        Lanes current = lanes;
+        for (int place = 0; place < endpoints.length; place++) {
+            if (!endpoints[place].passOver().passedOver(nowNanos) && (current.keeps(place) || current.contain(place))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether an endpoint is healthy, but loses its sticky clients because another tier gets all traffic. */

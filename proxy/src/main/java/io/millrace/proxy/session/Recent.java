@@ -22,7 +22,11 @@ final class Recent {
     /* Twenty turns. A session that another node assigns anew meanwhile is taken for what it was here. */
     private static final long LATELY_NANOS = Duration.ofMillis(100).toNanos();
 
-    private record Key(long table, long key) {}
+    private record Key(long table, long key, boolean proposal) {
+        Key(long table, long key) {
+            this(table, key, false);
+        }
+    }
 
     private record Assigned(long endpoint, long atNanos) {}
 
@@ -63,6 +67,16 @@ final class Recent {
     void replace(long table, long key, long endpoint, long nowNanos) {
         assigned.put(new Key(table, key), new Assigned(endpoint, nowNanos));
         assignedAtNanos.setRelease(place(key), nowNanos);
+    }
+
+    /** See {@link SessionSeat#propose}. */
+    long propose(long table, long key, long endpoint, long replaced, long nowNanos) {
+        return assigned.asMap()
+                .merge(
+                        new Key(table, key, true),
+                        new Assigned(endpoint, nowNanos),
+                        (earlier, mine) -> earlier.endpoint == replaced ? mine : earlier)
+                .endpoint;
     }
 
     private int place(long key) {

@@ -26,6 +26,14 @@ public interface SessionSeat {
     /** Binds a client whatever there was, since its endpoint is down or an answer says so. */
     void rebind(KeyKind kind, long key, long endpoint, long nowNanos);
 
+    /**
+     * Proposes an endpoint for a client whose session is about to move. A proposal stays on this node, for a second after its last use.
+     *
+     * @param replaced an earlier proposal that has failed; 0 for none
+     * @return the proposal that stands: another one if another connection of the client, on any worker, was quicker
+     */
+    long propose(KeyKind kind, long key, long endpoint, long replaced, long nowNanos);
+
     /** The hash of a value under a secret that the nodes of a cluster share. */
     long hash(byte[] bytes, int from, int length);
 }

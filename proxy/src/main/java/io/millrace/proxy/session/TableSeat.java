@@ -61,6 +61,11 @@ final class TableSeat implements SessionSeat {
         desk.told().assigned(table, 0, key, endpoint);
     }
 
+    @Override
+    public long propose(KeyKind kind, long client, long endpoint, long replaced, long nowNanos) {
+        return desk.recent().propose(names[kind.ordinal()], key(kind, client), endpoint, replaced, nowNanos);
+    }
+
     private long key(KeyKind kind, long client) {
         return PoolTables.key(desk.hashes(), kind, client);
     }

@@ -30,6 +30,11 @@ public enum ConnectFailure {
         return this != OUT_OF_RESOURCES;
     }
 
+    /** Whether this is also how every endpoint looks to a node that has lost its network. */
+    public boolean mayBeOwnNetwork() {
+        return this == TIMED_OUT || this == UNREACHABLE;
+    }
+
     /** Whether this is how a server or container that restarts looks, so that a retry soon may succeed. */
     boolean suggestsRestart() {
         return this == REFUSED || this == UNREACHABLE;

@@ -39,6 +39,11 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         void onConnected(Endpoint endpoint, TcpSocket socket);
 
         void onConnectFailed(Endpoint endpoint, ConnectFailure failure);
+
+        /** Whether {@code failure} must not count against the endpoint, because this node is the likely cause. */
+        default boolean excuses(ConnectFailure failure) {
+            return false;
+        }
     }
 
     /*
@@ -275,7 +280,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         if (failure.suggestsRestart()) {
             endpoint.outage().refused(worker.nowNanos());
         }
-        if (failure.blamesEndpoint()) {
+        if (failure.blamesEndpoint() && !listener.excuses(failure)) {
             endpoint.unreachable(failure.phrase(), worker.nowNanos());
         }
         Listener told = listener;

@@ -79,7 +79,25 @@ class ClientSessionTest {
 
     private Endpoint connect(Pool pool, long client) {
         begin(session, pool, client);
-        return pick(session, null);
+        Endpoint picked = pick(session, null);
+        if (picked != null) {
+            accept(session, picked);
+        }
+        return picked;
+    }
+
+    private void accept(ClientSession of, Endpoint endpoint) {
+        onWorker(() -> {
+            of.accepted(endpoint);
+            return null;
+        });
+    }
+
+    /** Binds client 1, and then takes its endpoint out of service. */
+    private Endpoint bindAndLose(Pool pool) {
+        Endpoint own = connect(pool, 1);
+        route(pool, (pool.placeOf(own) + 1) % 3, (pool.placeOf(own) + 2) % 3);
+        return own;
     }
 
     private long bound(long client) {
@@ -166,17 +184,98 @@ class ClientSessionTest {
     }
 
     @Test
-    void aClientThatReturnsToItsEndpointSinceTheOtherOneCannotBeReachedIsBoundToItAgain() {
+    void aClientThatReturnsToItsEndpointSinceTheOtherOneCannotBeReachedStaysBoundToIt() {
         Pool pool = pool("rebind");
         Endpoint own = connect(pool, 1);
         int place = pool.placeOf(own);
         route(pool, (place + 1) % 3);
         begin(session, pool, 1);
         Endpoint other = pick(session, null);
-        assertThat(bound(1)).isEqualTo(name(other)).isNotEqualTo(name(own));
+        assertThat(other).isNotSameAs(own);
         route(pool, place);
         assertThat(pick(session, List.of(other))).isSameAs(own);
+        accept(session, own);
         assertThat(bound(1)).isEqualTo(name(own));
+        assertThat(pool.counters().affinity().given().sum()).isEqualTo(1);
+    }
+
+    @Test
+    void aSessionMovesOnlyToTheEndpointThatAcceptsItsClient() {
+        Pool pool = pool("rebind");
+        Endpoint own = bindAndLose(pool);
+        begin(session, pool, 1);
+        Endpoint second = pick(session, null);
+        Endpoint third = pick(session, List.of(second));
+        assertThat(third).isNotIn(own, second);
+        assertThat(bound(1)).isEqualTo(name(own));
+
+        accept(session, third);
+
+        assertThat(bound(1)).isEqualTo(name(third));
+    }
+
+    @Test
+    void concurrentConnectionsOfAClientThatMovesGoToOneEndpoint() {
+        Pool pool = pool("rebind");
+        bindAndLose(pool);
+        begin(session, pool, 1);
+        Endpoint first = pick(session, null);
+        for (int i = 0; i < 10; i++) {
+            ClientSession other = new ClientSession(worker);
+            begin(other, pool, 1);
+            assertThat(pick(other, null)).isSameAs(first);
+        }
+    }
+
+    @Test
+    void aLateConnectionDoesNotMoveASessionThatAnotherOneHasMoved() {
+        Pool pool = pool("rebind");
+        bindAndLose(pool);
+        ClientSession late = new ClientSession(worker);
+        begin(late, pool, 1);
+        Endpoint first = connect(pool, 1);
+
+        accept(late, pick(late, List.of(first)));
+
+        assertThat(bound(1)).isEqualTo(name(first));
+    }
+
+    @Test
+    void aClientThatArrivedBeforeTheNodeWasCutOffMovesNoSessionAndALaterOneDoes() {
+        Pool pool = pool("rebind");
+        Endpoint own = bindAndLose(pool);
+        begin(session, pool, 1);
+        worker.markCutOff(worker.nowNanos());
+
+        accept(session, pick(session, null));
+        assertThat(bound(1)).isEqualTo(name(own));
+
+        Endpoint next = connect(pool, 1);
+        assertThat(bound(1)).isEqualTo(name(next)).isNotEqualTo(name(own));
+    }
+
+    @Test
+    void aNewClientIsNotBoundAgainAfterTheNodeWasCutOff() {
+        Pool pool = pool("rebind");
+        begin(session, pool, 1);
+        Endpoint first = pick(session, null);
+        worker.markCutOff(worker.nowNanos());
+
+        accept(session, pick(session, List.of(first)));
+
+        assertThat(bound(1)).isEqualTo(name(first));
+    }
+
+    @Test
+    void aClientTriesItsOwnEndpointFirstWhenAllAreInConnectBackoff() {
+        Pool pool = pool("rebind");
+        Endpoint own = connect(pool, 1);
+        long nowNanos = worker.nowNanos();
+        pool.endpoints().forEach(each -> each.unreachable("refused", nowNanos));
+        for (int i = 0; i < 20; i++) {
+            begin(session, pool, 1);
+            assertThat(onWorker(() -> session.pickOrNull(null, 0, nowNanos))).isSameAs(own);
+        }
     }
 
     @Test

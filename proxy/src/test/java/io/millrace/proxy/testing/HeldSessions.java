@@ -28,6 +28,7 @@ public final class HeldSessions implements Sessions {
     /** One table. */
     public static final class Table implements SessionSeat {
         private final Map<Key, Long> endpoints = new ConcurrentHashMap<>();
+        private final Map<Key, Long> proposals = new ConcurrentHashMap<>();
         private final AtomicInteger uses = new AtomicInteger();
 
         /** How many sessions it has. */
@@ -60,6 +61,12 @@ public final class HeldSessions implements Sessions {
         @Override
         public void rebind(KeyKind kind, long key, long endpoint, long nowNanos) {
             endpoints.put(new Key(kind, key), endpoint);
+        }
+
+        @Override
+        public long propose(KeyKind kind, long key, long endpoint, long replaced, long nowNanos) {
+            return proposals.merge(
+                    new Key(kind, key), endpoint, (earlier, mine) -> earlier == replaced ? mine : earlier);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.millrace.proxy.l4.udp;
 
 import io.millrace.proxy.config.TableConfig.On;
+import io.millrace.proxy.loop.Deadline;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.pool.AffinityOutcome;
 import io.millrace.proxy.pool.ClientSession;
@@ -28,6 +29,9 @@ final class FlowSession {
 
     /** Whether it has a session that nothing keeps from expiring. */
     private boolean tentative;
+
+    /** Null unless the session moves without a response. */
+    private Unrefused unrefused;
 
     private FlowSession(ClientSession session, boolean byFlow) {
         this.session = session;
@@ -57,6 +61,9 @@ final class FlowSession {
 
     /** The flow has begun, and may be a forged one. Returns false when it goes without a session, since too many begin. */
     boolean tryTellTentatively(Endpoint endpoint, long nowNanos) {
+        if (session.moving()) {
+            return true;
+        }
         tentative = byFlow && session.trySettleTentatively(endpoint, nowNanos);
         return tentative || !byFlow;
     }
@@ -71,10 +78,33 @@ final class FlowSession {
 
     /** The flow is no forged one. */
     void tell(Endpoint endpoint, Worker worker) {
-        if (byFlow && !told) {
+        if (byFlow && !told && !session.moving()) {
             told = true;
             tentative = false;
             session.settle(endpoint, worker.nowNanos());
+        }
+    }
+
+    /** Whether the flow goes to another endpoint than that of its session, which has not accepted it yet. */
+    boolean moving() {
+        return session.moving();
+    }
+
+    /** {@code endpoint} has responded. */
+    void accepted(Endpoint endpoint) {
+        session.accepted(endpoint);
+    }
+
+    /** For a protocol without responses: {@code endpoint} has accepted the client if no ICMP error ends the flow soon. */
+    void acceptUnlessRefused(Endpoint endpoint, Worker worker) {
+        unrefused = new Unrefused(endpoint, worker);
+        worker.setDeadline(unrefused, UdpSettings.UNANSWERED_NANOS);
+    }
+
+    /** The flow ends because it is idle, so it was not refused. */
+    void onIdle() {
+        if (unrefused != null) {
+            unrefused.onDeadline();
         }
     }
 
@@ -85,5 +115,23 @@ final class FlowSession {
 
     void end() {
         session.end();
+        if (unrefused != null) {
+            unrefused.worker.cancelDeadline(unrefused);
+        }
+    }
+
+    private final class Unrefused extends Deadline {
+        private final Endpoint endpoint;
+        private final Worker worker;
+
+        Unrefused(Endpoint endpoint, Worker worker) {
+            this.endpoint = endpoint;
+            this.worker = worker;
+        }
+
+        @Override
+        protected void onDeadline() {
+            session.accepted(endpoint);
+        }
     }
 }

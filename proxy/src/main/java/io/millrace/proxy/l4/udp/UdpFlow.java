@@ -142,6 +142,13 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         endpoint.exchanges().increment();
     }
 
+    /** It ends because neither side has spoken. Call it before {@link #release}. */
+    void onIdle() {
+        if (session != null) {
+            session.onIdle();
+        }
+    }
+
     /** Gives back what it holds. */
     void release() {
         report();
@@ -226,6 +233,9 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
                 passage.answered(Answer.OK, nowNanos);
             }
             endpoint.reached();
+            if (session != null) {
+                session.accepted(endpoint);
+            }
         }
     }
 

@@ -284,7 +284,15 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         if (session != null && current.endsByIdleTimeOnly() && !session.tryTellTentatively(endpoint, nowNanos)) {
             counters.untold().increment();
         }
+        if (session != null && session.moving() && !expectsResponses(current)) {
+            session.acceptUnlessRefused(endpoint, worker);
+        }
         return flow;
+    }
+
+    /** Without {@code responses}, the protocol counts as one-way until an endpoint has responded to this listener. */
+    private boolean expectsResponses(UdpSettings current) {
+        return current.endsByIdleTimeOnly() ? counters.endpointDatagrams().sum() > 0 : current.responses() > 0;
     }
 
     private static long hash(Pool pool, FlowKey key) {
@@ -349,6 +357,9 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     @Override
     public void onFlowEnded(UdpFlow flow, FlowEnd reason) {
         lastPicked.remove(flow.key().withoutEndpoint(), flow);
+        if (reason == FlowEnd.IDLE) {
+            flow.onIdle();
+        }
         flow.release();
         flow.log(reason);
         counters.ended().get(reason).increment();

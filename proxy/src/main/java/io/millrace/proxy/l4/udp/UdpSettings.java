@@ -28,7 +28,7 @@ public record UdpSettings(
         AccessLog accessLog) {
 
     /** As long as ICMP messages may take that say that nobody listens. */
-    private static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** After which a silent flow ends. */
     long silenceNanos() {
