@@ -24,7 +24,7 @@ final class LabCluster implements AutoCloseable {
             "-Xmx1500m",
             "--add-opens=java.base/java.net=ALL-UNNAMED",
             "--add-opens=java.base/java.io=ALL-UNNAMED");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final long LOOK_AGAIN_MILLIS = 2;
 
     private final Lan lan;

@@ -171,7 +171,11 @@ final class Lan implements AutoCloseable {
         for (String each : namespaces(PREFIX)) {
             long owner = Long.parseLong(each.substring(PREFIX.length(), each.lastIndexOf('-')));
             if (ProcessHandle.of(owner).isEmpty()) {
-                takeAway(each);
+                try {
+                    takeAway(each);
+                } catch (IllegalStateException raced) {
+                    // Its owner removed it before exiting, or another process is removing it too.
+                }
             }
         }
     }

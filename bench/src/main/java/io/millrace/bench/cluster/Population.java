@@ -19,7 +19,7 @@ import java.util.Map;
  * <br>Errors: {@link IOException} when there is no answer within {@value #PATIENCE_MILLIS} ms.
  */
 interface Population {
-    int PATIENCE_MILLIS = 2_000;
+    int PATIENCE_MILLIS = 10_000;
 
     /** What a client is answered through a node: the name of a backend. */
     String ask(int client, InetAddress node) throws IOException;

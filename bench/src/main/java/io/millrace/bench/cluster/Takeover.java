@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Ownership: the cluster's, which ends the processes.
  */
 final class Takeover {
-    /** What became of clients that asked again; the young ones had their session for less than 50 ms when its node was killed. */
+    /** What became of clients that asked again; the young ones had their session for less than {@link Load#youngMillis} when its node was killed. */
     static final int KEPT = 0;
 
     static final int MOVED = 1;
@@ -27,8 +27,15 @@ final class Takeover {
     static final int BYSTANDERS = 3_000;
 
     private static final int NEW_PER_SECOND = 5_000;
-    private static final int NEW_SECONDS = 2;
-    private static final long KILL_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    /**
+     * New clients that come for some seconds. The node is killed half a second before the last one.
+     *
+     * @param youngMillis the age below which a session may be lost with its node
+     */
+    record Load(int perSecond, int seconds, int youngMillis) {
+        static final Load BENCHMARK = new Load(NEW_PER_SECOND, 2, 50);
+    }
 
     /** How many clients were answered, and the 99th percentile of the time from when each was due until then. */
     record Answered(int count, long p99Micros) {
@@ -65,14 +72,23 @@ final class Takeover {
     record Result(Outcome busy, Outcome bystanders) {}
 
     private final LabCluster cluster;
+    private final Load load;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final NodeProcess clients;
 
     /** Starts all, and returns when the nodes are one cluster and take clients. */
     Takeover(LabCluster cluster) throws IOException {
+        this(cluster, Load.BENCHMARK);
+    }
+
+    Takeover(LabCluster cluster, Load load) throws IOException {
+        this.load = load;
         this.cluster = cluster;
         String address = cluster.lan().address(HOSTS);
-        this.clients = cluster.run(HOSTS, "clients", LabCluster.java(TakeoverClients.class, address));
+        this.clients = cluster.run(
+                HOSTS,
+                "clients",
+                LabCluster.java(TakeoverClients.class, address, Integer.toString(load.youngMillis())));
         for (int host = 1; host <= NODES; host++) {
             nodes.add(cluster.startProgram(host, HOSTS, "off"));
             cluster.awaitLine("node-" + host, "listener game");
@@ -82,7 +98,7 @@ final class Takeover {
 
     /**
      * Kills one of the nodes, which have served {@code live} clients of a kind, {@code web} or {@code game}, and {@value #BYSTANDERS} of the other,
-     * while {@value #NEW_PER_SECOND} new ones a second come; then every client that was answered asks again, through the others.
+     * while new ones come; then every client that was answered asks again, through the others.
      *
      * <p>Errors: {@link IllegalStateException} when one of the first clients is not answered.
      */
@@ -90,9 +106,9 @@ final class Takeover {
         String other = kind.equals("web") ? "game" : "web";
         meetAll(other, BYSTANDERS);
         meetAll(kind, live);
-        int young = NEW_SECONDS * NEW_PER_SECOND;
-        meet(kind, live + 1, young, NEW_PER_SECOND, 1, 2, 3);
-        LockSupport.parkNanos(KILL_AFTER_NANOS);
+        int young = load.seconds() * load.perSecond();
+        meet(kind, live + 1, young, load.perSecond(), 1, 2, 3);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1_000L * load.seconds() - 500));
         long killedNanos = System.nanoTime();
         node(1).kill();
         answered();

@@ -25,20 +25,18 @@ import org.HdrHistogram.Histogram;
 /**
  * Clients that remember which backend each of them had, and the backends: a process that is told line by line what to do.
  *
- * <p>Argument: the address of its host. Threading: {@value #THREADS} threads, each with its part of the clients.
+ * <p>Arguments: the address of its host, and optionally {@link #youngNanos} in milliseconds.
+ * <br>Threading: {@value #THREADS} threads, each with its part of the clients.
  * <br>Time: that of {@link System#nanoTime}, which is the same in all processes of a machine.
  */
 public final class TakeoverClients {
     private static final int THREADS = 4;
 
-    /** What a node told others before it was killed: younger sessions may be lost with it. */
-    private static final long YOUNG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     /** Which backend answered a client, through which node, and when. */
     private record Met(String backend, InetAddress through, long nanos) {
         /** Whether the node has had no time to tell others; until it has gone, which takes a moment, it goes on to answer. */
-        boolean young(long killedNanos) {
-            return killedNanos - nanos < YOUNG_NANOS;
+        boolean young(long killedNanos, long youngNanos) {
+            return killedNanos - nanos < youngNanos;
         }
 
         boolean inLastSecond(long killedNanos) {
@@ -50,7 +48,11 @@ public final class TakeoverClients {
     private final List<Population> parts;
     private final Map<Integer, Met> met = new ConcurrentHashMap<>();
 
-    private TakeoverClients(Supplier<Population> population) {
+    /** What a node told others before it was killed: younger sessions may be lost with it. */
+    private final long youngNanos;
+
+    private TakeoverClients(Supplier<Population> population, long youngNanos) {
+        this.youngNanos = youngNanos;
         parts = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
             parts.add(population.get());
@@ -59,8 +61,10 @@ public final class TakeoverClients {
 
     public static void main(String[] args) throws Exception {
         NamedBackends.start(InetAddress.getByName(args[0]));
+        long youngNanos = TimeUnit.MILLISECONDS.toNanos(args.length > 1 ? Long.parseLong(args[1]) : 0);
         Map<String, TakeoverClients> clients = Map.of(
-                "web", new TakeoverClients(Population.Web::new), "game", new TakeoverClients(Population.Game::new));
+                "web", new TakeoverClients(Population.Web::new, youngNanos),
+                "game", new TakeoverClients(Population.Game::new, youngNanos));
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             String[] words = line.split(" ");
@@ -142,7 +146,7 @@ public final class TakeoverClients {
         each(from, count, Integer.MAX_VALUE, (of, client, dueNanos) -> {
             Met before = met.get(client);
             if (before != null) {
-                boolean young = !nodes.contains(before.through()) && before.young(killedNanos);
+                boolean young = !nodes.contains(before.through()) && before.young(killedNanos, youngNanos);
                 int outcome = outcome(of, client, before.backend(), young, nodes.get(client % nodes.size()));
                 synchronized (outcomes) {
                     outcomes[outcome]++;

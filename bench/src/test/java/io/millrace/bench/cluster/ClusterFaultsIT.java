@@ -17,9 +17,8 @@ import org.junit.jupiter.api.Timeout;
  * Three nodes of a cluster that are killed, frozen and cut off or flood each other, and a network that loses packets. What counts is what
  * comes of it; the times have room for a machine with other work, {@code bench/cluster.sh} measures them.
  */
-@Tag("lab")
+@Tag("soak")
 @Timeout(120)
-@Tag("timing")
 final class ClusterFaultsIT {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final Duration TEN_MINUTES = Duration.ofMinutes(10);

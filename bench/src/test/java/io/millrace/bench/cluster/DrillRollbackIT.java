@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The order keeps short drills away from a partition that is still healing: they could end before they arrive.
  */
 @Tag("lab")
-@Timeout(180)
+@Timeout(600)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DrillRollbackIT {
 
@@ -36,7 +36,7 @@ final class DrillRollbackIT {
     private static ProgramLab lab;
 
     @BeforeAll
-    @Timeout(180)
+    @Timeout(600)
     static void start() throws IOException {
         assumeThat(Lan.obstacleOrNull()).as("why there is no lab network").isNull();
         lab = new ProgramLab(2);

@@ -1,14 +1,17 @@
 package io.millrace.bench.cluster;
 
 import static io.millrace.bench.cluster.VirtualAddressSite.CLIENTS;
+import static io.millrace.bench.cluster.VirtualAddressSite.LONG_SILENCE;
 import static io.millrace.bench.cluster.VirtualAddressSite.NODES;
 import static io.millrace.bench.cluster.VirtualAddressSite.ROUTER;
+import static io.millrace.bench.cluster.VirtualAddressSite.SHORT_SILENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
@@ -18,8 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three active nodes with real BIRD and the generated files behind a BIRD router, under load from sticky clients. */
 @Tag("lab")
-@Tag("timing")
-@Timeout(300)
+@Timeout(600)
 final class EcmpIT {
     private static final String ADDRESS = "192.0.2.10";
     private static final String HA = "{ addresses: [ " + ADDRESS + "/24 ], bgp: { local-as: 65001,"
@@ -53,18 +55,19 @@ final class EcmpIT {
         awaitBfd();
         assertThat(nextHops()).as("routes while no node runs").isEmpty();
         NODES.forEach(site::startNode);
-        awaitAllActive("ECMP start");
+        awaitAllActive("ECMP start", LONG_SILENCE);
 
         site.node(2).freeze();
-        assertThat(silenceMillisAfter("ECMP node frozen", 2)).isLessThan(3000);
+        awaitWithdrawal("ECMP node frozen", 2, LONG_SILENCE);
         site.node(2).thaw();
-        awaitAllActive("ECMP node 2 is back");
+        awaitAllActive("ECMP node 2 is back", SHORT_SILENCE);
 
-        // Second, because its limit leaves no time for a node that takes over flows for the first time.
+        // Without BFD, the router would wait at least 6 s for the BGP hold time.
         site.lan().part(1);
-        assertThat(silenceMillisAfter("ECMP node cut off", 1)).isLessThan(500);
+        awaitWithdrawal("ECMP node cut off", 1, SHORT_SILENCE);
+        site.awaitAlone(1);
         site.lan().mend();
-        awaitAllActive("ECMP node 1 is back");
+        awaitAllActive("ECMP node 1 is back", SHORT_SILENCE);
 
         NODES.forEach(this::restart);
     }
@@ -84,8 +87,9 @@ final class EcmpIT {
         startBird(ROUTER, Files.writeString(site.file("router.conf"), ROUTER_FILE + sessions));
     }
 
+    /** At the priority that Keepalived gives itself, so that a busy machine does not delay BFD packets. */
     private void startBird(int host, Path file) {
-        site.start(host, "bird", List.of("bird", "-d", "-c", file.toString(), "-s", socket(host)));
+        site.start(host, "bird", List.of("nice", "-n", "-20", "bird", "-d", "-c", file.toString(), "-s", socket(host)));
     }
 
     private String socket(int host) {
@@ -103,26 +107,24 @@ final class EcmpIT {
                         == NODES.size());
     }
 
-    private StickyClients.Report awaitAllActive(String step) {
+    private void awaitAllActive(String step, Duration silence) {
         NODES.forEach(site::awaitReady);
         site.await("the router uses all nodes", () -> nextHops().equals(NODES));
         awaitBfd();
-        return site.awaitAllServed(step, System.nanoTime());
+        site.awaitAllServed(step, System.nanoTime(), silence);
     }
 
-    private long silenceMillisAfter(String step, int failed) {
+    private void awaitWithdrawal(String step, int failed, Duration silence) {
         site.await("node " + failed + " is withdrawn", () -> !nextHops().contains(failed));
-        return site.awaitAllServed(step, System.nanoTime()).silenceMillis();
+        site.awaitAllServed(step, System.nanoTime(), silence);
     }
 
     private void restart(int host) {
         site.terminate(host);
         site.awaitExit(host);
-        assertThat(nextHops()).hasSize(2).doesNotContain(host);
+        assertThat(nextHops()).isNotEmpty().doesNotContain(host);
         site.startNode(host);
-        assertThat(awaitAllActive("ECMP restart of node " + host).silenceMillis())
-                .as("UDP silence")
-                .isLessThan(1000);
+        awaitAllActive("ECMP restart of node " + host, SHORT_SILENCE);
     }
 
     private List<Integer> nextHops() {

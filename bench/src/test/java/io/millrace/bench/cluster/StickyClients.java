@@ -37,32 +37,43 @@ final class StickyClients {
 
     private static final int UDP = 32;
     private static final int SLOW_MILLIS = 2000;
-    private static final int TIMEOUT_MILLIS = 1000;
+    static final int TIMEOUT_MILLIS = 1000;
 
     /**
      * What the clients saw.
      *
-     * @param moved responses from another backend than the client's first
+     * @param moved responses from another backend than the client's previous one
      * @param lost HTTP connections that broke during a request, or could not be made
-     * @param lostLate those of them whose request began after the given instant
+     * @param lostLate those of them whose request began after the given instant; timeouts count only as silence
      * @param silenceMillis the longest time without a reply for any UDP client; each sends every 20 ms
+     * @param httpSilenceMillis the same for any HTTP client that sends every 50 ms
      */
-    record Report(long served, long moved, long lost, long lostLate, long silenceMillis, long backends) {
+    record Report(
+            long served,
+            long moved,
+            long lost,
+            long lostLate,
+            long silenceMillis,
+            long httpSilenceMillis,
+            long backends) {
         static Report parse(String line) {
             long[] n = Arrays.stream(line.split(" ", -1))
                     .mapToLong(Long::parseLong)
                     .toArray();
-            return new Report(n[0], n[1], n[2], n[3], n[4], n[5]);
+            return new Report(n[0], n[1], n[2], n[3], n[4], n[5], n[6]);
         }
     }
 
     private final InetAddress address;
     private final Map<Integer, String> backends = new HashMap<>();
     private final Map<Integer, Long> servedNanos = new HashMap<>();
-    private final List<Long> failuresBegunNanos = new ArrayList<>();
+    private final Map<Integer, Long> heardNanos = new HashMap<>();
+    private final List<Long> breaksBegunNanos = new ArrayList<>();
+    private long lost;
     private long served;
     private long moved;
     private long silenceNanos;
+    private long httpSilenceNanos;
 
     private StickyClients(InetAddress address) {
         this.address = address;
@@ -96,34 +107,43 @@ final class StickyClients {
                 || servedNanos.values().stream().anyMatch(at -> at - afterNanos < 0)) {
             wait();
         }
-        long late =
-                failuresBegunNanos.stream().filter(at -> at - afterNanos >= 0).count();
-        String report = served + " " + moved + " " + failuresBegunNanos.size() + " " + late + " "
-                + silenceNanos / 1_000_000 + " " + new HashSet<>(backends.values()).size();
+        long late = breaksBegunNanos.stream().filter(at -> at - afterNanos >= 0).count();
+        String report = served + " " + moved + " " + lost + " " + late + " " + silenceNanos / 1_000_000 + " "
+                + httpSilenceNanos / 1_000_000 + " " + new HashSet<>(backends.values()).size();
         served = 0;
         moved = 0;
         silenceNanos = 0;
-        failuresBegunNanos.clear();
+        httpSilenceNanos = 0;
+        lost = 0;
+        breaksBegunNanos.clear();
         return report;
     }
 
     private synchronized void onResponse(int client, long begunNanos, String backend) {
+        long now = System.nanoTime();
+        long silentNanos = now - heardNanos.getOrDefault(client, now);
+        heardNanos.put(client, now);
+        if (client < BUSY_HTTP) {
+            httpSilenceNanos = Math.max(httpSilenceNanos, silentNanos);
+        } else if (client >= BUSY_HTTP + SLOW_HTTP) {
+            silenceNanos = Math.max(silenceNanos, silentNanos);
+        }
         served++;
         String before = backends.put(client, backend);
-        moved += before == null || before.equals(backend) ? 0 : 1;
+        if (before != null && !before.equals(backend)) {
+            System.err.println("client " + client + " moved from " + before + " to " + backend + " at " + now);
+            moved++;
+        }
         servedNanos.put(client, begunNanos);
         notifyAll();
     }
 
-    private synchronized void onReply(int client, String backend) {
-        long now = System.nanoTime();
-        silenceNanos = Math.max(silenceNanos, now - servedNanos.getOrDefault(client, now));
-        onResponse(client, now, backend);
-    }
-
     private synchronized void onFailure(int client, long begunNanos, IOException cause) {
         System.err.println("client " + client + ", request begun at " + begunNanos + ": " + cause);
-        failuresBegunNanos.add(begunNanos);
+        lost++;
+        if (!(cause instanceof SocketTimeoutException)) {
+            breaksBegunNanos.add(begunNanos);
+        }
     }
 
     /** Reuses its connection until the server ends it, and never retries. */
@@ -224,7 +244,10 @@ final class StickyClients {
                 while (true) {
                     socket.receive(reply);
                     if (reply.getAddress().equals(address)) {
-                        onReply(number, new String(reply.getData(), 0, reply.getLength(), StandardCharsets.US_ASCII));
+                        onResponse(
+                                number,
+                                System.nanoTime(),
+                                new String(reply.getData(), 0, reply.getLength(), StandardCharsets.US_ASCII));
                     }
                 }
             } catch (IOException e) {

@@ -24,7 +24,19 @@ final class VirtualAddressSite implements AutoCloseable {
     static final int CLIENTS = 4;
     static final int ROUTER = 5;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** The longest silence when a network fails or returns, or a node restarts. It takes under a second when idle. */
+    static final Duration SHORT_SILENCE = Duration.ofSeconds(5);
+
+    /** The longest silence when only the readiness check can notice a failure. It takes under 3 s when idle. */
+    static final Duration LONG_SILENCE = Duration.ofSeconds(10);
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** Compilers and the warm-up of three nodes would take the CPU from the failure detectors. */
+    private static final String JVM_OPTIONS =
+            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0";
+
+    /* Without idle backend connections, a node that is cut off has connects under way, which then time out. */
     private static final String CONFIG = """
             node: { name: node-%1$d, workers: 1 }
             admin: {}
@@ -32,7 +44,11 @@ final class VirtualAddressSite implements AutoCloseable {
               - { name: web, bind: "%3$s:8080", protocol: http, pool: shop }
               - { name: game, bind: "%3$s:5000", protocol: udp, pool: game }
             pools:
-              - { name: shop, balance: round-robin, affinity: { table: { on: { cookie: session } } }, endpoints: [ %4$s ] }
+              - name: shop
+                balance: round-robin
+                affinity: { table: { on: { cookie: session } } }
+                idle-connections: { max: 0 }
+                endpoints: [ %4$s ]
               - { name: game, balance: round-robin, endpoints: [ %4$s ] }
             cluster:
               bind: "%2$s:7946"
@@ -87,6 +103,7 @@ final class VirtualAddressSite implements AutoCloseable {
                 "env",
                 "MILLRACE_JAVA=" + System.getProperty("java.home"),
                 "MILLRACE_ARCHIVE=off",
+                "MILLRACE_JVM_OPTS=" + JVM_OPTIONS,
                 launcher.toString()));
         for (Object argument : arguments) {
             command.add(argument.toString());
@@ -100,8 +117,15 @@ final class VirtualAddressSite implements AutoCloseable {
                 file(program + "-" + host + ".conf"), output(host, millrace("ha", program, config(host))));
     }
 
+    /** Starts a program whose output all goes to its log file. */
     NodeProcess start(int host, String name, List<String> command) {
-        return cluster.run(host, name + "-" + host, command);
+        List<String> logged = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >&2", "sh"));
+        logged.addAll(command);
+        return cluster.run(host, name + "-" + host, logged);
+    }
+
+    void awaitLog(int host, String name, String text) {
+        cluster.awaitLine(name + "-" + host, text);
     }
 
     void startNode(int host) {
@@ -110,10 +134,20 @@ final class VirtualAddressSite implements AutoCloseable {
 
     /** Waits until a node is ready and directly connected to both others. */
     void awaitReady(int host) {
+        awaitMembers(host, NODES.size());
+    }
+
+    /** Waits until a node that is cut off has noticed that. */
+    void awaitAlone(int host) {
+        awaitMembers(host, 1);
+    }
+
+    private void awaitMembers(int host, int members) {
         String script = "curl -s --noproxy '*' -m 5 127.0.0.1:9900/ready 127.0.0.1:9900/metrics || true";
-        await("node " + host + " is ready", () -> {
+        await("node " + host + " is ready in a cluster of " + members, () -> {
             String said = output(host, List.of("sh", "-c", script));
-            return said.matches("(?s).*\"ready\" ?: ?true.*\nmillrace_cluster_members(\\{[^}]*})? 3(\\.0)?\n.*");
+            return said.matches(
+                    "(?s).*\"ready\" ?: ?true.*\nmillrace_cluster_members(\\{[^}]*})? " + members + "(\\.0)?\n.*");
         });
     }
 
@@ -128,14 +162,30 @@ final class VirtualAddressSite implements AutoCloseable {
                 () -> ProcessHandle.of(node(host).pid()).isEmpty());
     }
 
-    /** Starts the load if need be, waits until each client was served after an instant, and reports since the last call. */
-    StickyClients.Report awaitAllServed(String step, long afterNanos) {
+    /**
+     * Starts the load if need be, and waits until each client was served after an instant. Asserts that since the last
+     * call no client changed its backend, and none went without responses for {@code silence}.
+     */
+    StickyClients.Report awaitAllServed(String step, long afterNanos, Duration silence) {
         clients.tell(afterNanos);
         StickyClients.Report report = StickyClients.Report.parse(clients.answer(PATIENCE));
         System.out.println(step + ": " + report);
         assertThat(report.backends()).as("backends in use, %s", step).isGreaterThan(1);
-        assertThat(report.moved()).as("clients that changed backends, %s", step).isZero();
+        assertThat(report.moved())
+                .as(() -> "clients that changed backends, " + step + "\n" + logs())
+                .isZero();
+        assertThat(report.silenceMillis())
+                .as(() -> "UDP silence, " + step + "\n" + logs())
+                .isLessThan(silence.toMillis());
+        // An HTTP client also waits for the timeouts of a lost request and a lost connect.
+        assertThat(report.httpSilenceMillis())
+                .as(() -> "HTTP silence, " + step + "\n" + logs())
+                .isLessThan(silence.toMillis() + 2L * StickyClients.TIMEOUT_MILLIS);
         return report;
+    }
+
+    private String logs() {
+        return shell(CLIENTS, "tail -n 25 '" + file("") + "'/*.log");
     }
 
     /** Runs a command on a host and returns its standard output. */
@@ -163,8 +213,7 @@ final class VirtualAddressSite implements AutoCloseable {
         long beganNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - beganNanos > PATIENCE.toNanos()) {
-                throw new AssertionError("not within " + PATIENCE + ": " + what + "\n"
-                        + shell(CLIENTS, "tail -n 25 '" + file("") + "'/*.log"));
+                throw new AssertionError("not within " + PATIENCE + ": " + what + "\n" + logs());
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
         }

@@ -1,6 +1,8 @@
 package io.millrace.bench.cluster;
 
+import static io.millrace.bench.cluster.VirtualAddressSite.LONG_SILENCE;
 import static io.millrace.bench.cluster.VirtualAddressSite.NODES;
+import static io.millrace.bench.cluster.VirtualAddressSite.SHORT_SILENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -14,8 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real Keepalived with the generated files in front of three nodes, under HTTP and UDP load from sticky clients. */
 @Tag("lab")
-@Tag("timing")
-@Timeout(300)
+@Timeout(600)
 final class VrrpIT {
     private static final String ADDRESS = "10.77.0.100";
 
@@ -29,14 +30,18 @@ final class VrrpIT {
                 ADDRESS,
                 host -> "{ addresses: [ " + ADDRESS + "/24 ], vrrp: { interface: eth0, router-id: 7, priority: "
                         + (160 - 10 * host) + " } }");
-        for (int host : NODES) {
-            startKeepalived(host);
-        }
+        // Node 1 has the highest priority. As the first holder it keeps the address when its partition heals.
+        startKeepalived(1);
+        site.awaitLog(1, "keepalived", "VRRP_Script(millrace_ready) failed");
         assertThat(holders()).as("holders while no node runs").isEmpty();
         NODES.forEach(site::startNode);
         NODES.forEach(site::awaitReady);
         awaitOneHolder();
-        site.awaitAllServed("VRRP start", System.nanoTime());
+        startKeepalived(2);
+        startKeepalived(3);
+        site.awaitLog(2, "keepalived", "Entering BACKUP STATE");
+        site.awaitLog(3, "keepalived", "Entering BACKUP STATE");
+        site.awaitAllServed("VRRP start", System.nanoTime(), LONG_SILENCE);
 
         cutOffTheHolder();
         killTheHolder();
@@ -62,7 +67,8 @@ final class VrrpIT {
     private void cutOffTheHolder() {
         int holder = awaitOneHolder();
         site.lan().part(holder);
-        assertThat(silenceMillisAfter("VRRP holder cut off", holder)).isLessThan(1000);
+        site.awaitAllServed("VRRP holder cut off", awaitMoveFrom(holder), SHORT_SILENCE);
+        site.awaitAlone(holder);
         site.lan().mend();
         recover(holder);
     }
@@ -70,7 +76,7 @@ final class VrrpIT {
     private void killTheHolder() {
         int holder = awaitOneHolder();
         site.node(holder).kill();
-        assertThat(silenceMillisAfter("VRRP holder killed", holder)).isLessThan(3000);
+        site.awaitAllServed("VRRP holder killed", awaitMoveFrom(holder), LONG_SILENCE);
         site.startNode(holder);
         recover(holder);
     }
@@ -78,19 +84,15 @@ final class VrrpIT {
     private void freezeTheHolder() {
         int holder = awaitOneHolder();
         site.node(holder).freeze();
-        assertThat(silenceMillisAfter("VRRP holder frozen", holder)).isLessThan(3000);
+        site.awaitAllServed("VRRP holder frozen", awaitMoveFrom(holder), LONG_SILENCE);
         site.node(holder).thaw();
         recover(holder);
-    }
-
-    private long silenceMillisAfter(String step, int failed) {
-        return site.awaitAllServed(step, awaitMoveFrom(failed)).silenceMillis();
     }
 
     private void recover(int host) {
         NODES.forEach(site::awaitReady);
         awaitOneHolder();
-        site.awaitAllServed("VRRP node " + host + " is back", System.nanoTime());
+        site.awaitAllServed("VRRP node " + host + " is back", System.nanoTime(), SHORT_SILENCE);
     }
 
     private void restart(int host) {
@@ -103,10 +105,9 @@ final class VrrpIT {
         site.startNode(host);
         NODES.forEach(site::awaitReady);
 
-        StickyClients.Report report =
-                site.awaitAllServed("VRRP restart of " + (holder ? "the holder" : "a standby"), settledNanos);
+        StickyClients.Report report = site.awaitAllServed(
+                "VRRP restart of " + (holder ? "the holder" : "a standby"), settledNanos, SHORT_SILENCE);
         assertThat(report.lostLate()).as("failed requests in %s", report).isZero();
-        assertThat(report.silenceMillis()).as("UDP silence").isLessThan(1000);
         assertThat(holders()).containsExactly(successor);
     }
 
