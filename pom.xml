@@ -84,8 +84,8 @@
     <jvm.unsafe></jvm.unsafe>
     <!-- Tests end before it pays to compile them well, or to collect garbage on several threads. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>
-    <!-- Netty passes each TLS key through a key store in memory, whose password hashing would dominate the TLS tests. -->
-    <jvm.test>-Xmx1g -Dio.netty.leakDetection.level=paranoid -Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.test>
+    <!-- Every buffer is checked for leaks. A report names the allocation; raise targetRecords to see the last accesses too. -->
+    <jvm.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.leaks>
     <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
     <test.releaseTags>soak | conformance | packages | benchmarks</test.releaseTags>
     <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
@@ -121,6 +121,24 @@
         <artifactId>netty-tcnative-boringssl-static</artifactId>
         <version>${tcnative.version}</version>
         <classifier>linux-aarch_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>osx-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>osx-aarch_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>windows-x86_64</classifier>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -344,7 +362,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} ${jvm.test}</argLine>
+            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g ${jvm.leaks}</argLine>
             <forkCount>${test.unitForks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
@@ -358,7 +376,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} ${jvm.test}</argLine>
+            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g ${jvm.leaks}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
