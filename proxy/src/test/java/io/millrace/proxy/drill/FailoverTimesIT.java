@@ -79,11 +79,11 @@ class FailoverTimesIT {
 
     @Test
     void aKilledZoneLosesNoRequest() throws Exception {
-        try (DrillBackend primary = DrillBackend.start(3);
+        try (DrillBackend primary = DrillBackend.start(3).warm();
                 TestNode node =
                         Steps.start(DrillSite.twoZones(primary, backupZone, DrillSite.FAST_CHECK, QUICK_RETURN));
                 OpenLoad load = new OpenLoad(node.web(), "/?delay=20", PER_SECOND)) {
-            Steps.pass(A_WHILE);
+            settle(node);
             int started = node.node().health().transitions().size();
             long killedNanos = System.nanoTime();
             primary.kill();
@@ -113,11 +113,11 @@ class FailoverTimesIT {
     void aSilentZoneLosesNoRequest() throws Exception {
         assumeThat(new UnixSystem().getUid()).as("network namespaces need root").isZero();
         try (DrillNamespace namespace = new DrillNamespace();
-                DrillBackend primary = DrillBackend.startIn(namespace, 3);
+                DrillBackend primary = DrillBackend.startIn(namespace, 3).warm();
                 TestNode node =
                         Steps.start(DrillSite.twoZones(primary, backupZone, DrillSite.FAST_CHECK, QUICK_RETURN));
                 OpenLoad load = new OpenLoad(node.web(), "/?delay=20", PER_SECOND / 2)) {
-            Steps.pass(A_WHILE);
+            settle(node);
             int started = node.node().health().transitions().size();
             long vanishedNanos = System.nanoTime();
             namespace.vanish();
@@ -128,6 +128,12 @@ class FailoverTimesIT {
             printMove("silent zone", seen, vanishedNanos, measured);
             assertThat(seen.failures()).isEmpty();
         }
+    }
+
+    /** The first seconds of load can trip the short check timeout, so this also waits for traffic to return. */
+    private static void settle(TestNode node) {
+        Steps.pass(A_WHILE);
+        Steps.awaitStarted(node);
     }
 
     private static void printMove(String fault, Seen seen, long faultNanos, Duration measured) {

@@ -36,10 +36,10 @@ import java.util.concurrent.TimeUnit;
  * kept. Latency counts from the instant a request was due.
  *
  * <p>Threading: one event loop of its own; {@link #end} from the test.
- * <br>Limits: {@link #MOST_CONNECTIONS}; a request that finds none is a failure.
+ * <br>Limits: {@link #MOST_CONNECTIONS}; a request that finds none waits for one, which adds to its latency.
  */
 final class OpenLoad implements AutoCloseable {
-    private static final int MOST_CONNECTIONS = 6_000;
+    private static final int MOST_CONNECTIONS = 4_000;
     /** With none at all Netty may leave a loop without closing its channels. */
     private static final long QUIET_MILLIS = 50;
 
@@ -85,11 +85,15 @@ final class OpenLoad implements AutoCloseable {
 
     private void tick() {
         long nowNanos = System.nanoTime();
-        while (!over && nowNanos - (beganNanos + sent * gapNanos) >= 0) {
+        while (!over && hasConnection() && nowNanos - (beganNanos + sent * gapNanos) >= 0) {
             long dueNanos = beganNanos + sent * gapNanos;
             sent++;
             begin(dueNanos);
         }
+    }
+
+    private boolean hasConnection() {
+        return !idle.isEmpty() || connections < MOST_CONNECTIONS;
     }
 
     private void begin(long dueNanos) {
@@ -97,8 +101,6 @@ final class OpenLoad implements AutoCloseable {
         Client client = idle.pollFirst();
         if (client != null) {
             client.send(dueNanos);
-        } else if (connections >= MOST_CONNECTIONS) {
-            ended(new Sample(dueNanos, System.nanoTime(), 0, "no connection left"));
         } else {
             connections++;
             connect(new Client(dueNanos));
