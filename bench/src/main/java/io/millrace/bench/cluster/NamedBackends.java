@@ -11,6 +11,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
 /**
@@ -22,6 +24,13 @@ final class NamedBackends {
     private static final int COUNT = 4;
     /* Below the ports of clients on the same host. */
     private static final int FIRST_PORT = 1025;
+
+    /** Reused, because on a busy machine starting a thread for each connection falls behind the clients. */
+    private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
+    });
 
     private interface Serving {
         void run() throws IOException;
@@ -45,15 +54,13 @@ final class NamedBackends {
     }
 
     private static void serve(Serving serving) {
-        Thread thread = new Thread(() -> {
+        THREADS.execute(() -> {
             try {
                 serving.run();
             } catch (IOException clientHasGone) {
                 // There are others.
             }
         });
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static void accept(ServerSocket server, int port) throws IOException {

@@ -73,7 +73,9 @@ final class VirtualAddressSite implements AutoCloseable {
             Files.writeString(
                     config(host), CONFIG.formatted(host, address(host), address, backends, peers, ha.apply(host)));
         }
-        clients = cluster.run(CLIENTS, "clients", LabCluster.java(StickyClients.class, address(CLIENTS), address));
+        List<String> command = LabCluster.java(StickyClients.class, address(CLIENTS), address);
+        command.add(1, "-XX:TieredStopAtLevel=1");
+        clients = cluster.run(CLIENTS, "clients", command);
     }
 
     String address(int host) {
