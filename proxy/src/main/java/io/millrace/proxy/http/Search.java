@@ -246,11 +246,15 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     void disconnectFrom(Predicate<Endpoint> down) {
         if ((connecting != null || awaited != null || greeting != null) && down.test(target)) {
             stop();
-            passage.end();
-            addTried(target);
-            attempt(worker.nowNanos());
-            exchange.sendRest();
+            moveOnFrom(target);
         }
+    }
+
+    private void moveOnFrom(Endpoint down) {
+        passage.end();
+        addTried(down);
+        attempt(worker.nowNanos());
+        exchange.sendRest();
     }
 
     /** Connects have a deadline of their own; the waits for room, and for SETTINGS, have the exchange's. */
@@ -553,6 +557,12 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     @Override
     public void onConnected(Endpoint endpoint, TcpSocket socket) {
         connecting = null;
+        if (pool.rulesOut(endpoint)) {
+            // It went DOWN during the connect. The requests that it had have moved, and nothing would move this one.
+            socket.reset();
+            moveOnFrom(endpoint);
+            return;
+        }
         socket.keepAlive(pool.config().connections().keepalive());
         passage.sent(worker.nowNanos());
         if (Http2Upstream.spokenOver(socket, pool)) {

@@ -36,6 +36,11 @@ public final class FullBacklog implements AutoCloseable {
         }
     }
 
+    /** Lets one more connect succeed, when it next sends its SYN. Nothing reads from that connection. */
+    public void makeRoom() throws IOException {
+        waiting.add(server.accept());
+    }
+
     public String address() {
         return "127.0.0.1:" + server.getLocalPort();
     }
