@@ -92,12 +92,13 @@
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
     <!-- The directory of the Java packages whose tests run. -->
     <test.root>io/millrace</test.root>
-    <test.unit>${test.root}/**/*Test.java</test.unit>
-    <test.integration>${test.root}/**/*IT.java</test.integration>
-    <!-- The JVMs that share the test classes. Each runs one class at a time, since tests count its file descriptors and threads. -->
-    <test.unitForks>2</test.unitForks>
-    <!-- More than there are cores, because integration tests mostly wait. -->
-    <test.forks>4</test.forks>
+    <test.classes>${test.root}/**/*Test.java,${test.root}/**/*IT.java</test.classes>
+    <!-- Tagged tests run in a later phase, because many of them start the packaged program. -->
+    <test.phase>test</test.phase>
+    <!-- The JVMs that share a module's test classes. Each runs one at a time, since tests count its file descriptors and threads. -->
+    <test.forks>2</test.forks>
+    <!-- More than there are cores, because many of the proxy's tests wait for timers. -->
+    <test.proxyForks>4</test.proxyForks>
     <!-- Seconds after which such a process is ended: something in it hangs that no timeout of a test reaches. -->
     <test.mostSeconds>1800</test.mostSeconds>
   </properties>
@@ -359,28 +360,15 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <!-- Runs the integration tests too: in JVMs of their own they would load and compile the same code again. -->
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>${surefire.version}</version>
-          <configuration>
-            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g ${jvm.leaks}</argLine>
-            <forkCount>${test.unitForks}</forkCount>
-            <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
-            <trimStackTrace>false</trimStackTrace>
-            <includes>${test.unit}</includes>
-            <groups>${test.scope}</groups>
-            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g ${jvm.leaks}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
-            <includes>${test.integration}</includes>
+            <includes>${test.classes}</includes>
             <groups>${test.scope}</groups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
@@ -390,10 +378,8 @@
           </configuration>
           <executions>
             <execution>
-              <goals>
-                <goal>integration-test</goal>
-                <goal>verify</goal>
-              </goals>
+              <id>default-test</id>
+              <phase>${test.phase}</phase>
             </execution>
           </executions>
         </plugin>
@@ -530,15 +516,16 @@
       <id>lab</id>
       <properties>
         <test.scope>lab &amp; !(${test.releaseTags})</test.scope>
-        <test.forks>3</test.forks>
+        <test.phase>integration-test</test.phase>
+        <test.proxyForks>3</test.proxyForks>
       </properties>
     </profile>
     <profile>
       <!-- The socket contract tests, for other transports and JDKs. -->
       <id>contract</id>
       <properties>
-        <test.unit>${test.root}/**/loop/*Test.java</test.unit>
-        <test.integration>
+        <test.classes>
+          ${test.root}/**/loop/*Test.java,
           ${test.root}/**/socket/*IT.java,
           ${test.root}/**/tls/*IT.java,
           ${test.root}/**/upstream/*IT.java,
@@ -546,7 +533,7 @@
           ${test.root}/**/http/*IT.java,
           ${test.root}/**/probe/*IT.java,
           ${test.root}/**/*RelayIT.java
-        </test.integration>
+        </test.classes>
       </properties>
     </profile>
     <profile>
@@ -554,8 +541,9 @@
       <id>soak</id>
       <properties>
         <test.scope>soak</test.scope>
-        <test.unitForks>1</test.unitForks>
+        <test.phase>integration-test</test.phase>
         <test.forks>1</test.forks>
+        <test.proxyForks>1</test.proxyForks>
         <jvm.short></jvm.short>
       </properties>
     </profile>
@@ -564,7 +552,8 @@
       <id>conformance</id>
       <properties>
         <test.scope>conformance</test.scope>
-        <test.forks>2</test.forks>
+        <test.phase>integration-test</test.phase>
+        <test.proxyForks>2</test.proxyForks>
       </properties>
     </profile>
     <profile>
@@ -572,7 +561,8 @@
       <id>packages</id>
       <properties>
         <test.scope>packages</test.scope>
-        <test.forks>2</test.forks>
+        <test.phase>integration-test</test.phase>
+        <test.proxyForks>2</test.proxyForks>
       </properties>
     </profile>
     <profile>
@@ -580,8 +570,9 @@
       <id>benchmarks</id>
       <properties>
         <test.scope>benchmarks</test.scope>
-        <test.unitForks>1</test.unitForks>
+        <test.phase>integration-test</test.phase>
         <test.forks>1</test.forks>
+        <test.proxyForks>1</test.proxyForks>
         <jvm.short></jvm.short>
       </properties>
     </profile>

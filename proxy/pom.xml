@@ -364,7 +364,10 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>${test.proxyForks}</forkCount>
+        </configuration>
       </plugin>
     </plugins>
   </build>
