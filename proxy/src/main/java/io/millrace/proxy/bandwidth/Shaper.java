@@ -151,9 +151,11 @@ final class Shaper {
             } else {
                 // Deficit round robin: the size of a flow's reads must not decide its share.
                 Flow flow = requireNonNull(bulk.pollFirst());
-                long turnBytes = equalShare >= shortestTurn ? equalShare : shortestTurn + flow.deficitBytes;
+                // A deficit from a higher rate would put the group into debt for seconds.
+                long deficitBytes = Math.min(flow.deficitBytes, shortestTurn);
+                long turnBytes = equalShare >= shortestTurn ? equalShare : shortestTurn + deficitBytes;
                 int bytes = grant(flow, turnBytes, equalShare, nowNanos);
-                flow.deficitBytes = Math.min(turnBytes - bytes, shortestTurn);
+                flow.deficitBytes = turnBytes - bytes;
                 double eachBytes = (double) bytes / bulkFlows;
                 fairBytes += eachBytes;
                 // Express flows get half of the rate, or their equal shares if they are the majority.

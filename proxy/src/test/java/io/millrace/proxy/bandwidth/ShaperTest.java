@@ -158,6 +158,22 @@ class ShaperTest {
         assertThat(shaper.passedBytes() - before).isCloseTo(250_000, withinPercentage(3));
     }
 
+    @Test
+    void aLongTurnDoesNotCarryOverToAMuchLowerRate() {
+        start(8000, 0);
+        Sender sender = new Sender(READ_BYTES, READ_BYTES);
+        run(100);
+        shaper.rate(1000 * MBIT);
+        run(100);
+        assertThat(sender.done()).isTrue();
+
+        shaper.rate(8000);
+        sender.leftBytes = READ_BYTES;
+        long before = shaper.passedBytes();
+        run(1000);
+        assertThat(shaper.passedBytes() - before).isBetween(1000L, 3000L);
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 5, 4000000, 0", "1, 5, 2000000, 2000000", "100, 5, 2000000, 2000000", "100, 1, 1600000, 2400000"})
     void datagramsGetAtLeastHalfAndAreDroppedAboveTheirShare(
