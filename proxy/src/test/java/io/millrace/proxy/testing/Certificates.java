@@ -8,7 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -148,8 +150,20 @@ public final class Certificates {
     }
 
     private static final class SharedRsa {
-        static final KeyPair KEYS =
-                server(authority(), Algorithm.rsa2048, "rsa.test").getKeyPair();
+        /** With this seed, the search for the two primes is short. With most others it takes seconds. */
+        private static final long QUICK_SEED = 17;
+
+        static final KeyPair KEYS = generate();
+
+        private static KeyPair generate() {
+            try {
+                SecureRandom random = SecureRandom.getInstance("SHA1PRNG");
+                random.setSeed(QUICK_SEED);
+                return Algorithm.rsa2048.generateKeyPair(random);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException(e);
+            }
+        }
     }
 
     private static final class Shared {

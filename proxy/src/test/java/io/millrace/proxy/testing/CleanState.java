@@ -56,7 +56,7 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
         CapturedLog.attached().takeWarnings();
         LoopTurns.letArrive();
         Baseline baseline = new Baseline(
-                OpenDescriptors.count(), nodeThreads().size(), expected(context).toList());
+                OpenDescriptors.count(), nodeThreads().size(), UnreleasedBuffers.now(), expected(context).toList());
         context.getStore(ExtensionContext.Namespace.create(CleanState.class)).put("baseline", baseline);
     }
 
@@ -100,7 +100,7 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
     }
 
     /** What was there before the class; closing it, which the test engine does last, compares. */
-    private record Baseline(int descriptors, int loopThreads, List<Pattern> expected) implements AutoCloseable {
+    private record Baseline(int descriptors, int loopThreads, UnreleasedBuffers buffers, List<Pattern> expected) implements AutoCloseable {
         @Override
         public void close() {
             List<String> remains = new ArrayList<>();
@@ -113,7 +113,9 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
             if (!remains.isEmpty()) {
                 throw new AssertionError("left behind: " + remains);
             }
-            reportLeaks();
+            if (buffers.hasGainedAny()) {
+                reportLeaks();
+            }
             requireNoWarnings(expected);
         }
 

@@ -46,7 +46,7 @@ class PrivateKeysTest {
             .toCharArray();
 
     private static final BouncyCastleProvider BOUNCY_CASTLE = new BouncyCastleProvider();
-    private static final KeyPair RSA = keys(Algorithm.rsa2048);
+    private static final KeyPair RSA = Certificates.rsa("a.example").getKeyPair();
     private static final KeyPair P256 = keys(Algorithm.ecp256);
     private static final KeyPair P384 = keys(Algorithm.ecp384);
 
