@@ -474,26 +474,14 @@
             </dependencies>
             <executions>
               <execution>
-                <id>lint-source</id>
-                <phase>compile</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <ant antfile="${maven.multiModuleProjectDirectory}/.mvn/lint.xml" target="source" inheritRefs="true"/>
-                  </target>
-                </configuration>
-              </execution>
-              <execution>
-                <id>lint-tests</id>
+                <id>lint</id>
                 <phase>test-compile</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
-                    <ant antfile="${maven.multiModuleProjectDirectory}/.mvn/lint.xml" target="tests" inheritRefs="true"/>
+                    <ant antfile="${maven.multiModuleProjectDirectory}/.mvn/lint.xml" target="check" inheritRefs="true"/>
                   </target>
                 </configuration>
               </execution>

@@ -16,11 +16,11 @@
     <attribute name="classpathref"/>
     <attribute name="nullaway"/>
     <sequential>
-      <truncate file="${lint.output}/findings.txt" mkdirs="true"/>
+      <truncate file="${lint.output}/@{sources}-findings.txt"/>
       <javac srcdir="${lint.root}" sourcepath="" includes="${lint.module}/src/@{sources}/java/**/*.java"
              excludesfile="${lint.config}/released-sources.txt" destdir="${lint.output}" classpathref="@{classpathref}"
              release="${maven.compiler.release}" encoding="UTF-8" fork="true" includeantruntime="false" createmissingpackageinfoclass="false"
-             failonerror="false" errorproperty="lint.failed">
+             failonerror="false" errorproperty="lint.@{sources}.failed">
         <compilerarg line="-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
         <compilerarg line="-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED"/>
         <compilerarg line="-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED"/>
@@ -34,18 +34,18 @@
         <compilerarg line="-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED"/>
         <compilerarg line="-Werror -proc:none -implicit:none -XDcompilePolicy=simple --should-stop=ifError=FLOW"/>
         <compilerarg value="-Xstdout"/>
-        <compilerarg file="${lint.output}/findings.txt"/>
+        <compilerarg file="${lint.output}/@{sources}-findings.txt"/>
         <compilerarg value="-processorpath"/>
         <compilerarg pathref="maven.plugin.classpath"/>
         <compilerarg value="-Xplugin:ErrorProne -Xep:NullAway:@{nullaway} -XepOpt:NullAway:OnlyNullMarked=true"/>
       </javac>
       <!-- In the failure message, so that a quiet build shows the findings too. -->
-      <loadfile property="lint.findings" srcfile="${lint.output}/findings.txt" quiet="true"/>
-      <fail if="lint.failed" message="Static checks failed:${line.separator}${lint.findings}"/>
+      <loadfile property="lint.@{sources}.findings" srcfile="${lint.output}/@{sources}-findings.txt" quiet="true"/>
+      <fail if="lint.@{sources}.failed" message="Static checks failed:${line.separator}${lint.@{sources}.findings}"/>
     </sequential>
   </macrodef>
 
-  <target name="source">
+  <target name="check">
     <!-- NullAway skips a class without @NullMarked, so the annotation is required. -->
     <fileset id="unmarked" dir="${lint.root}" includes="${lint.module}/src/main/java/**/*.java" excludes="**/package-info.java"
              excludesfile="${lint.config}/released-sources.txt">
@@ -61,10 +61,10 @@
         <resourcecount refid="unmarked" when="greater" count="0"/>
       </condition>
     </fail>
-    <error-prone sources="main" classpathref="maven.compile.classpath" nullaway="ERROR"/>
-  </target>
-
-  <target name="tests" unless="${maven.test.skip}">
-    <error-prone sources="test" classpathref="maven.test.classpath" nullaway="OFF"/>
+    <mkdir dir="${lint.output}"/>
+    <parallel>
+      <error-prone sources="main" classpathref="maven.compile.classpath" nullaway="ERROR"/>
+      <error-prone sources="test" classpathref="maven.test.classpath" nullaway="OFF"/>
+    </parallel>
   </target>
 </project>
