@@ -123,6 +123,9 @@ final class EcmpIT {
         site.terminate(host);
         site.awaitExit(host);
         assertThat(nextHops()).isNotEmpty().doesNotContain(host);
+        List<Integer> others = NODES.stream().filter(node -> node != host).toList();
+        site.await(
+                "the router uses exactly the nodes " + others, () -> nextHops().equals(others));
         site.startNode(host);
         awaitAllActive("ECMP restart of node " + host, SHORT_SILENCE);
     }

@@ -155,6 +155,25 @@ class TiersIT {
     }
 
     @Test
+    void theFirstStepOfAFailbackGetsOnlyItsShareOfTheRequests() throws Exception {
+        String ramp = ", hold-down: 0s, ramp-step: 10%, ramp-interval: 1h, slow-start: 0s";
+        try (Watched watched = started("failback: manual" + ramp)) {
+            a1.refuse();
+            a2.refuse();
+            watched.awaitShares(0, 100);
+            a1.comeBack();
+            a2.comeBack();
+            watched.awaitHealth(Health.UP, Health.UP);
+            watched.node().reload(text("failback: auto" + ramp, "backup"));
+            watched.awaitShares(10, 90);
+
+            Map<String, Integer> answers = watched.answers(100);
+            assertThat(answers.get("b1") + answers.get("b2")).isBetween(88, 92);
+            assertThat(answers.get("a1") + answers.get("a2")).isBetween(8, 12);
+        }
+    }
+
+    @Test
     void aZoneThatBouncesIsLeftOnce() throws Exception {
         try (Watched watched = started("overprovisioning: 2, hold-down: 1m, slow-start: 0s")) {
             for (int bounce = 0; bounce < 3; bounce++) {
