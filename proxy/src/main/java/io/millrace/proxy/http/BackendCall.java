@@ -147,6 +147,11 @@ final class BackendCall {
         return state == State.SEARCHING && search.queued();
     }
 
+    /** When the request arrived. A retry does not change it. */
+    long arrivedNanos() {
+        return exchange.begunNanos();
+    }
+
     /** Sets the exchange's deadline, for a wait during the search. */
     void arm(long delayNanos) {
         exchange.arm(delayNanos);

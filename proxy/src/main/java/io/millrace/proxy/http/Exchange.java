@@ -271,6 +271,10 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         return requestNanos;
     }
 
+    long begunNanos() {
+        return begunNanos;
+    }
+
     long ageNanos() {
         return worker.nowNanos() - begunNanos;
     }

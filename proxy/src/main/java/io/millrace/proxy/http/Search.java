@@ -483,7 +483,7 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
 
     @Override
     public void openOneMore(Endpoint endpoint) {
-        new SharedOpening(http, pool, endpoint, awaited, begunNanos).start(settings.bufferBytes());
+        new SharedOpening(http, pool, endpoint, awaited, exchange.arrivedNanos()).start(settings.bufferBytes());
     }
 
     private void sendOver(SharedUpstream shared) {
@@ -621,13 +621,15 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
         Endpoint endpoint = greeting.endpoint();
         greeting = null;
         endpoint.connectFailures().increment();
-        endpoint.unreachable(failure.phrase(), worker.nowNanos());
+        if (!excuses(failure)) {
+            endpoint.unreachable(failure.phrase(), worker.nowNanos());
+        }
         onConnectFailed(endpoint, failure);
     }
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && worker.cutOffSince(begunNanos);
+        return failure.mayBeOwnNetwork() && worker.cutOffSince(exchange.arrivedNanos());
     }
 
     @Override

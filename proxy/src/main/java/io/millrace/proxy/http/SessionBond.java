@@ -19,7 +19,7 @@ import io.millrace.sessionsync.key.KeyKind;
  * What binds the client of one request to an endpoint where its pool has a table of sessions: by what the request is recognised, and by what
  * requests to come are, as the answer says.
  *
- * <p>Threading: the worker of the client's connection. Limits: nothing is allocated.
+ * <p>Threading: the worker of the client's connection. Limits: allocates only what {@link ClientSession} does.
  */
 final class SessionBond {
 
@@ -95,8 +95,13 @@ final class SessionBond {
     }
 
     private void learn(ResponseHead answer, long part, Endpoint endpoint, long nowNanos) {
-        if (part != HeadPart.MISSING) {
-            session.learn(hash(answer, part), endpoint, nowNanos);
+        if (part == HeadPart.MISSING) {
+            return;
+        }
+        long key = hash(answer, part);
+        // A response that did not move the session does not move it by repeating its key.
+        if (!session.moving(key)) {
+            session.learn(key, endpoint, nowNanos);
         }
     }
 }

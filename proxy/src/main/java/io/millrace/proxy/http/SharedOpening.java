@@ -40,7 +40,7 @@ final class SharedOpening extends Deadline
 
     /**
      * @param shared where the connection is to stand
-     * @param wantedNanos since when the request that asks for it has looked for a connection
+     * @param wantedNanos when the request that asks for it arrived
      */
     SharedOpening(HttpWorker http, Pool pool, Endpoint endpoint, SharedUpstreams shared, long wantedNanos) {
         this.http = http;
@@ -121,7 +121,9 @@ final class SharedOpening extends Deadline
 
     private void fail(ConnectFailure failure) {
         endpoint.connectFailures().increment();
-        endpoint.unreachable(failure.phrase(), worker.nowNanos());
+        if (!excuses(failure)) {
+            endpoint.unreachable(failure.phrase(), worker.nowNanos());
+        }
         shared.openingFailed(this, failure);
     }
 

@@ -46,6 +46,7 @@ public final class Worker {
     private volatile long ticks;
     private volatile boolean batchesEvents;
     private volatile long cutOffNanos = NanoClock.now();
+    private volatile long cutOffDelayNanos;
 
     Worker(
             int index,
@@ -153,6 +154,16 @@ public final class Worker {
     /** Whether the node has lost all its cluster peers since a request or connection arrived at {@code arrivedNanos}. */
     public boolean cutOffSince(long arrivedNanos) {
         return arrivedNanos - cutOffNanos < 0;
+    }
+
+    /** Sets {@link #cutOffDelayNanos()}. Threading: any. */
+    public void cutOffDelayNanos(long delayNanos) {
+        cutOffDelayNanos = delayNanos;
+    }
+
+    /** How long after a loss of the network {@link #cutOffSince} reports it at the latest; 0 without a cluster. */
+    public long cutOffDelayNanos() {
+        return cutOffDelayNanos;
     }
 
     /** Turns {@link EventBatching} on or off. Threading: any. */

@@ -31,6 +31,9 @@ final class CutOffWatch implements Consumer<List<PeerLink>> {
     CutOffWatch(List<Worker> workers, Detection detection) {
         this.workers = workers;
         this.backdateNanos = TimeUnit.MILLISECONDS.toNanos(detection.timeoutMillis() - detection.heartbeatMillis());
+        // Twice the time to suspect a silent peer leaves room to verify the suspicion, also on a busy machine.
+        long delayNanos = 2 * TimeUnit.MILLISECONDS.toNanos(detection.timeoutMillis() + detection.heartbeatMillis());
+        workers.forEach(worker -> worker.cutOffDelayNanos(delayNanos));
     }
 
     @Override

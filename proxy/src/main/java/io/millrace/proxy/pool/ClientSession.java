@@ -6,12 +6,14 @@ import io.millrace.proxy.session.SessionSeat;
 import io.millrace.proxy.upstream.Endpoint;
 import io.millrace.sessionsync.key.KeyKind;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The session by which one client stays with its endpoint: found or made when a request, connection or flow begins, and used now and then
  * as long as that lasts, so that it does not expire meanwhile.
  *
- * <p>Threading: its worker. Limits: reused from {@link #begin} to {@link #begin}; allocates nothing.
+ * <p>Threading: its worker. Limits: reused from {@link #begin} to {@link #begin}. It allocates nothing for a
+ * client that stays with its endpoint; a binding, a move and each proposal for one allocate a cache entry.
  */
 public final class ClientSession extends Deadline {
 
@@ -24,6 +26,9 @@ public final class ClientSession extends Deadline {
      * pool says of clients whose endpoint is down.
      */
     private static final long NONE = 0;
+
+    /** Well within the second for which a proposal stands. */
+    private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Worker worker;
     private Pool pool;
@@ -40,6 +45,9 @@ public final class ClientSession extends Deadline {
 
     /** Whether the client was sent to another endpoint than that of its session, which has not moved yet. */
     private boolean moving;
+
+    /** The endpoint that the client was last sent to while {@link #moving}. */
+    private long proposal;
 
     private long begunNanos;
     private AffinityOutcome outcome;
@@ -73,6 +81,7 @@ public final class ClientSession extends Deadline {
         found = NONE;
         bound = NONE;
         moving = false;
+        proposal = NONE;
         outcome = null;
     }
 
@@ -88,7 +97,13 @@ public final class ClientSession extends Deadline {
         if (found == NONE) {
             return bind(picked, nowNanos);
         }
-        return moving ? agreeOnTarget(picked, tried, nowNanos) : picked;
+        if (!moving) {
+            return picked;
+        }
+        Endpoint target = agreeOnTarget(picked, tried, nowNanos);
+        proposal = name(target);
+        renewLater();
+        return target;
     }
 
     /** As {@link #pickOrNull}, but binds nobody: {@link #settle} may follow. */
@@ -120,6 +135,15 @@ public final class ClientSession extends Deadline {
         }
         seat.propose(kind, key, name, proposed, nowNanos);
         return picked;
+    }
+
+    private void renewLater() {
+        worker.setDeadline(this, Math.min(RENEWAL_NANOS, table.useNanos()));
+    }
+
+    /** Whether the session with the key {@code candidate} is this one, and waits for {@link #accepted} to move. */
+    public boolean moving(long candidate) {
+        return moving && candidate == key;
     }
 
     /** Whether the session waits for {@link #accepted} to move. */
@@ -184,7 +208,7 @@ public final class ClientSession extends Deadline {
 
     /** An answer of {@code endpoint} says that its client is recognised by the hash {@code newKey} from now on. */
     public void learn(long newKey, Endpoint endpoint, long nowNanos) {
-        if (moving && newKey == key) {
+        if (moving(newKey)) {
             accepted(endpoint);
             return;
         }
@@ -252,6 +276,10 @@ public final class ClientSession extends Deadline {
     @Override
     protected void onDeadline() {
         prolong();
+        if (moving && proposal != NONE && !worker.cutOffSince(begunNanos)) {
+            seat.propose(kind, key, proposal, NONE, worker.nowNanos());
+            renewLater();
+        }
     }
 
     /* A full table may have lost the session, but it may also have lived its time, or its endpoint may have left the pool. */

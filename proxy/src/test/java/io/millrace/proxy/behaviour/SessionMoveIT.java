@@ -100,9 +100,28 @@ class SessionMoveIT {
         }
     }
 
+    @Test
+    void aGatewayErrorThatRepeatsTheCookieMovesNoSession() throws Exception {
+        String get = "GET / HTTP/1.1\r\nHost: a\r\nCookie: S=abc\r\n\r\n";
+        String on = "{ cookie: S }";
+        try (RecordingBackend own = backend("own");
+                RecordingBackend other = RecordingBackend.start(BackendScript.http(request ->
+                        "HTTP/1.1 503 Service Unavailable\r\nSet-Cookie: S=abc\r\nContent-Length: 0\r\n\r\n"));
+                TestNode node =
+                        TestNode.start(1, config("http", on, own.address(), "ready", other.address(), "draining"))) {
+            assertThat(node.exchange(get).text()).isEqualTo("own");
+            node.reload(config("http", on, own.address(), "maintenance", other.address(), "ready"));
+            assertThat(node.exchange(get).status()).isEqualTo(503);
+
+            node.reload(config("http", on, own.address(), "ready", other.address(), "ready"));
+            assertThat(node.exchange(get).text()).isEqualTo("own");
+            assertThat(bindings(node)).isEqualTo(1);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"source", "flow"})
-    void aUdpSessionMovesWithTheFirstResponseOfAnotherEndpoint(String on) throws Exception {
+    void aOneWayUdpClientMovesAlthoughTheListenerHasSeenAResponse(String on) throws Exception {
         try (UdpBackend own = UdpBackend.start("own");
                 UdpBackend other = UdpBackend.start("other");
                 TestNode node = TestNode.start(1, udpConfig("", on, own, other));
@@ -110,6 +129,20 @@ class SessionMoveIT {
             assertThat(client.ask("a")).isEqualTo("own:a");
             other.answers(0);
             node.reload(udpConfig("", on, other, own));
+            client.send("b");
+            Await.until("the session has moved", () -> other.received() == 1 && bindings(node) == 2);
+        }
+    }
+
+    @Test
+    void aUdpSessionThatExpectsResponsesMovesWithTheFirstOneOfAnotherEndpoint() throws Exception {
+        try (UdpBackend own = UdpBackend.start("own");
+                UdpBackend other = UdpBackend.start("other");
+                TestNode node = TestNode.start(1, udpConfig("responses: 1", "source", own, other));
+                UdpClient client = UdpClient.of(node.web())) {
+            assertThat(client.ask("a")).isEqualTo("own:a");
+            other.answers(0);
+            node.reload(udpConfig("responses: 1", "source", other, own));
             client.send("b");
             client.send("b");
             Await.until("the datagrams have arrived", () -> other.received() == 2);

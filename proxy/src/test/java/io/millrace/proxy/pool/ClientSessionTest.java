@@ -228,6 +228,29 @@ class ClientSessionTest {
     }
 
     @Test
+    void aSlowRequestRenewsItsProposalSoThatLaterOnesFollowIt() {
+        Pool pool = pool("rebind");
+        HeldSessions.Table table = sessions.table("app");
+        bindAndLose(pool);
+        begin(session, pool, 1);
+        Endpoint first = pick(session, null);
+        for (int i = 0; i < 2; i++) {
+            table.expireProposals();
+            Await.until("the proposal is renewed", () -> table.proposals() == 1);
+        }
+        ClientSession later = new ClientSession(worker);
+        begin(later, pool, 1);
+        assertThat(pick(later, null)).isSameAs(first);
+
+        accept(session, first);
+        accept(later, first);
+        table.expireProposals();
+        int uses = table.uses();
+        Await.until("the session was used again", () -> table.uses() >= uses + 3);
+        assertThat(table.proposals()).isZero();
+    }
+
+    @Test
     void aLateConnectionDoesNotMoveASessionThatAnotherOneHasMoved() {
         Pool pool = pool("rebind");
         bindAndLose(pool);

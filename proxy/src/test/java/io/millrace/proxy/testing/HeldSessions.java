@@ -46,6 +46,16 @@ public final class HeldSessions implements Sessions {
             endpoints.clear();
         }
 
+        /** How many proposals it has. */
+        public int proposals() {
+            return proposals.size();
+        }
+
+        /** Loses all proposals, as a real table does after a second. */
+        public void expireProposals() {
+            proposals.clear();
+        }
+
         @Override
         public long endpoint(KeyKind kind, long key, long nowNanos) {
             uses.incrementAndGet();

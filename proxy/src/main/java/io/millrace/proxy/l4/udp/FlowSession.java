@@ -95,10 +95,13 @@ final class FlowSession {
         session.accepted(endpoint);
     }
 
-    /** For a protocol without responses: {@code endpoint} has accepted the client if no ICMP error ends the flow soon. */
+    /**
+     * For a flow that may get no response: {@code endpoint} has accepted the client if no ICMP error ends the flow
+     * soon. A node that is cut off gets no ICMP errors either, so the wait lasts until it would have noticed that.
+     */
     void acceptUnlessRefused(Endpoint endpoint, Worker worker) {
         unrefused = new Unrefused(endpoint, worker);
-        worker.setDeadline(unrefused, UdpSettings.UNANSWERED_NANOS);
+        worker.setDeadline(unrefused, Math.max(UdpSettings.UNANSWERED_NANOS, worker.cutOffDelayNanos()));
     }
 
     /** The flow ends because it is idle, so it was not refused. */

@@ -284,15 +284,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         if (session != null && current.endsByIdleTimeOnly() && !session.tryTellTentatively(endpoint, nowNanos)) {
             counters.untold().increment();
         }
-        if (session != null && session.moving() && !expectsResponses(current)) {
+        if (session != null && session.moving() && !current.expectsResponses()) {
             session.acceptUnlessRefused(endpoint, worker);
         }
         return flow;
-    }
-
-    /** Without {@code responses}, the protocol counts as one-way until an endpoint has responded to this listener. */
-    private boolean expectsResponses(UdpSettings current) {
-        return current.endsByIdleTimeOnly() ? counters.endpointDatagrams().sum() > 0 : current.responses() > 0;
     }
 
     private static long hash(Pool pool, FlowKey key) {

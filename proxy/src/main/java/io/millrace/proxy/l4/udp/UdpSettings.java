@@ -40,6 +40,11 @@ public record UdpSettings(
         return responses == 0;
     }
 
+    /** Whether every datagram of a client is due a response. By default, any client may be a one-way sender. */
+    boolean expectsResponses() {
+        return responses > 0;
+    }
+
     /** Whether {@link #requests} applies. A session table by source address keeps a client on its endpoint. */
     boolean rebalances() {
         return requests > 0 && !(pool.affinityOrNull() instanceof TableAffinity table && table.on() != On.FLOW);
