@@ -193,7 +193,7 @@ final class ProgramLab implements AutoCloseable {
             if (System.nanoTime() - began > PATIENCE.toNanos()) {
                 throw new AssertionError("not within " + PATIENCE + ": " + seen.get());
             }
-            LockSupport.parkNanos(20_000_000);
+            LockSupport.parkNanos(100_000_000);
         }
         return Duration.ofNanos(System.nanoTime() - began);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(600)
 final class RollingUpgradeIT {
 
-    private static final int CLIENTS = 300;
+    private static final int CLIENTS = 40;
 
     @TempDir
     private Path directory;

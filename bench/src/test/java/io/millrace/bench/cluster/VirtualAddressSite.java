@@ -217,7 +217,7 @@ final class VirtualAddressSite implements AutoCloseable {
             if (System.nanoTime() - beganNanos > PATIENCE.toNanos()) {
                 throw new AssertionError("not within " + PATIENCE + ": " + what + "\n" + logs());
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
         }
     }
 
