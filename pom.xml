@@ -82,10 +82,12 @@
     <!-- What bin/millrace passes as well: unsafe and no-cleaner direct buffers for Netty. -->
     <jvm.opens>--add-opens java.base/java.io=ALL-UNNAMED --add-opens java.base/java.net=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
     <jvm.unsafe></jvm.unsafe>
-    <!-- Tests end before it pays to compile them well, or to collect garbage on several threads. -->
-    <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>
+    <!-- Tests end before it pays to compile them early or well, or to collect garbage on several threads. -->
+    <jvm.short>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC</jvm.short>
     <!-- Every buffer is checked for leaks. A report names the allocation; raise targetRecords to see the last accesses too. -->
     <jvm.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.leaks>
+    <!-- Each TLS key passes through a key store in memory, whose password hashing would dominate the TLS tests. -->
+    <jvm.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.keys>
     <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
     <test.releaseTags>soak | conformance | packages | benchmarks</test.releaseTags>
     <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
@@ -98,7 +100,7 @@
     <!-- The JVMs that share a module's test classes. Each runs one at a time, since tests count its file descriptors and threads. -->
     <test.forks>2</test.forks>
     <!-- More than there are cores, because many of the proxy's tests wait for timers. -->
-    <test.proxyForks>4</test.proxyForks>
+    <test.proxyForks>3</test.proxyForks>
     <!-- Seconds after which such a process is ended: something in it hangs that no timeout of a test reaches. -->
     <test.mostSeconds>1800</test.mostSeconds>
   </properties>
@@ -364,7 +366,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx1g ${jvm.leaks}</argLine>
+            <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} ${jvm.leaks} ${jvm.keys} -Xmx1g</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.mostSeconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
@@ -505,7 +507,6 @@
       <properties>
         <test.scope>lab &amp; !(${test.releaseTags})</test.scope>
         <test.phase>integration-test</test.phase>
-        <test.proxyForks>3</test.proxyForks>
       </properties>
     </profile>
     <profile>

@@ -3,10 +3,12 @@ package io.millrace.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(WithoutLeakDetection.class)
+@Tag("lab")
 class IdleConnectionsBenchTest {
     private static final int CONNECTIONS = 5_000;
 

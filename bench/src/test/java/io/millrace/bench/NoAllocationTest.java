@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What runs for every request or tick and must leave nothing to the collector, by the JVM's own count of what a thread allocates. */
 @ExtendWith(WithoutLeakDetection.class)
+@Tag("lab")
 class NoAllocationTest {
 
     private static final int OPERATIONS = 2_000;

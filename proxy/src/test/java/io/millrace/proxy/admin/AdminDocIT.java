@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code docs/ADMIN.md} shows every path, in lines that can be copied; so are those of {@code docs/OPERATIONS.md}. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"POOL_EMPTY", "FAILOVER", "drill test"})
+@Tag("lab")
 class AdminDocIT {
 
     private static final Pattern COMMAND = Pattern.compile("`((?:curl|bin/millrace ctl) .*?)`");
@@ -91,7 +92,6 @@ class AdminDocIT {
     }
 
     @Test
-    @Tag("lab")
     void itsCommandsWork() throws Exception {
         assumeThat(Path.of("/usr/bin/curl")).exists();
         try (AdminNode node = AdminNode.start(folder, NODE)) {
@@ -111,7 +111,6 @@ class AdminDocIT {
     }
 
     @Test
-    @Tag("lab")
     void theQuestionsOfAnIncidentAreAnswered() throws Exception {
         assumeThat(Path.of("/usr/bin/curl")).exists();
         List<String> commands = COMMAND.matcher(read("OPERATIONS.md"))

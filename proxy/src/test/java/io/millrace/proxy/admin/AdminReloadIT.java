@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reloads by the API, and of the API. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class AdminReloadIT {
 
     private static final String STATUS = "GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n";

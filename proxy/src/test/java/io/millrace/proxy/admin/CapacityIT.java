@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The capacity check of running nodes, through the admin API. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"POOL_EMPTY", "FAILOVER", "CAPACITY_SHORT"})
+@Tag("lab")
 class CapacityIT {
     private static final String ADMIN = "admin: { bind: 127.0.0.1:0 }\n";
     private static final String REGIONS = GtmSetup.twoRegions()
@@ -120,7 +121,6 @@ class CapacityIT {
     }
 
     @Test
-    @Tag("lab")
     void trafficRaisesTheAlarmAndItsPeakOutlivesAReloadAndARestart() throws Exception {
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"))) {
             String text = "node: { name: test, workers: 1, state-dir: state }\n" + balancer(backend);
@@ -148,7 +148,6 @@ class CapacityIT {
     }
 
     @Test
-    @Tag("lab")
     void demandReachesTheClusterAndATrafficManagerOutsideIt() throws Exception {
         int[] ports = {ReservedPort.next(), ReservedPort.next()};
         String cluster =

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who is connected, since when, with whom, and what was carried. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class ConnectionsIT {
 
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What ends a drill and what outlasts it, on a pool with manual failback. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_DOWN", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY", "DRILL_ALARM", "cluster"})
+@Tag("lab")
 final class DrillControlIT {
 
     private static final String START = "{\"plan\": \"{ name: test, fail: [ { zone: a } ], duration: 1h }\"}";
@@ -187,7 +188,6 @@ final class DrillControlIT {
     }
 
     @Test
-    @Tag("lab")
     void ofSimultaneousDrillsOneRunsOnAllNodesUntilTheSurvivorReallyFails() throws Exception {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reports of drills on real nodes, against what the test's own requests saw. */
+@Tag("lab")
 class DrillReportIT {
     private static final String LATEST = "/drills/reports/latest";
     private static final String LOSE_A = "{ name: lose-a, fail: [ { zone: a } ], expect: { failed-requests: 0 } }";
@@ -70,7 +71,6 @@ class DrillReportIT {
     }
 
     @Test
-    @Tag("lab")
     void aReportCountsWhatTheClientSentAndSurvivesARestart() throws Exception {
         String text = text("n0", GtmSetup.twoRegions().replace("[ 198.51.100.1 ]", "[ 198.51.100.1 ], capacity: 900"));
         AdminNode node = start("n0", text);
@@ -142,7 +142,6 @@ class DrillReportIT {
     }
 
     @Test
-    @Tag("lab")
     void aLinkDrillIsTimedByTheRequestsOnEachLink() throws Exception {
         String links =
                 "links: [ { name: one, source: 127.0.1.1 }, { name: vpn, source: 127.0.3.1, bandwidth: 1Gbit } ]";
@@ -173,7 +172,6 @@ class DrillReportIT {
     }
 
     @Test
-    @Tag("lab")
     void everyNodeAddsUpTheClusterAndNamesANodeThatLeft() throws Exception {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

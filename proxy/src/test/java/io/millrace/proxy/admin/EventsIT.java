@@ -7,12 +7,14 @@ import io.millrace.proxy.testing.CleanState;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Events as they happen, and those that a client has missed. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class EventsIT {
 
     @TempDir

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The traffic manager's admin routes, and its alarms. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_DOWN", "POOL_EMPTY", "FAILOVER", "PANIC_ENTERED", "more transitions"})
+@Tag("lab")
 class GtmAdminIT {
 
     private static final String ADMIN = "admin: { bind: 127.0.0.1:0 }\n";

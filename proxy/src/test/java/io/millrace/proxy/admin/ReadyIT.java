@@ -22,12 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When others ought to send clients here, and when not. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class ReadyIT {
 
     private static final String READY = "GET /ready HTTP/1.1\r\nHost: localhost\r\n\r\n";

@@ -8,6 +8,7 @@ import io.millrace.proxy.testing.WireResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests that are refused, and that nothing comes of them. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class RefusalsIT {
 
     private static final String ENDPOINT = "/pools/app/endpoints/127.0.0.1:9";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traffic manager's votes, overrides and failback holds with real nodes. Each node has a check of its own. */
+@Tag("lab")
 class SharedTrafficIT {
 
     private static final String EXPLAIN = "/gtm/explain?name=" + WWW + "&from=192.0.2.99";
@@ -88,7 +89,6 @@ class SharedTrafficIT {
     }
 
     @Test
-    @Tag("lab")
     void theMajorityOfReportingNodesDecides() throws Exception {
         AdminNode n0 = join(0);
         AdminNode n1 = join(1);
@@ -118,7 +118,6 @@ class SharedTrafficIT {
     }
 
     @Test
-    @Tag("lab")
     void overridesAndHoldsReachAJoiningNodeBeforeItAnswers() throws Exception {
         AdminNode n0 = join(0);
         n0.change("/gtm/pools/east", "{\"state\": \"offline\", \"reason\": \"flood\"}");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Overrides and failback holds survive the restart of a node without a cluster. */
 @ExtendWith(CleanState.class)
 @ExpectedLog("^(FAILOVER|ENDPOINT_DOWN) ")
+@Tag("lab")
 class StateDirectoryIT {
 
     private static final String DRAIN = "{\"state\": \"draining\", \"reason\": \"new disk\"}";

@@ -19,12 +19,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator moves traffic by hand. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class SteeringIT {
 
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Failures on one path move no traffic to the backup zone; failures on several paths do. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "answer not passed on"})
+@Tag("lab")
 class BrokenPageIT {
     private static final BackendScript SITE = connection -> {
         for (WireRequest request = connection.requestOrNull(); request != null; request = connection.requestOrNull()) {

@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Requests and connections survive a restart of their only backend. */
 @ExtendWith(CleanState.class)
 @ExpectedLog("^[A-Z_]+ seq=")
+@Tag("lab")
 class ConnectRetryIT {
     private static final String POST = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\nbody";
     private static final String WAITING = "millrace.pool.connects.waiting";

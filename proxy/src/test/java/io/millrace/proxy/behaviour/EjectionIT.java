@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What live traffic of a running node makes of endpoints that answer and do not serve. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_EJECTED", "ENDPOINT_DOWN", "ZONE_MARKED", "FAILOVER"})
+@Tag("lab")
 class EjectionIT {
     /** So long that the siblings on a machine full of other work are still quick beside it. */
     private static final Duration FAR_SLOWER = Duration.ofMillis(150);

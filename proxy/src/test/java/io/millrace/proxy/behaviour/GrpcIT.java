@@ -38,11 +38,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** gRPC of grpc-java on both sides, over HTTP/2 from end to end. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class GrpcIT {
     private static final List<String> H2 = List.of("upstream-protocol: h2");
     private static final int FOUR_MEGABYTES = 4 << 20;

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** HTTP/2 clients that do not take what they asked for, or do not send what they promised. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class Http2SlowClientsIT {
     private static final int INITIAL_WINDOW = 4;
     private static final byte[] LARGE = answer(1 << 20);

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long polls, slow full-duplex requests and large numbers of open gRPC streams are not cut or starved. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class LongRequestsIT {
     private static final List<String> SHORT_BODY_GRACE =
             List.of("http2: { enabled: on }", "timeouts: { request-body: 1s }");

@@ -35,6 +35,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every type and every setting of a health check, from the file to the verdict in a running node. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_DOWN", "ENDPOINT_DEGRADED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
+@Tag("lab")
 class ProbesIT {
     @AutoClose
     private RecordingBackend backend;

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Clients of a node that has gone, who come to another one of its cluster. */
 @ExtendWith(CleanState.class)
 @ExpectedLog("failed sending graceful close") // Of JGroups, to a node that has gone already.
+@Tag("lab")
 class TakeoverIT {
 
     /** Of a flow that others have to know: what a node tells in its last moments may be lost with it. */
@@ -256,7 +257,6 @@ class TakeoverIT {
 
     /** A process that is killed has no last words: what counts is what it told while it lived, with new flows until the end. */
     @Test
-    @Tag("lab")
     void areKnownWhenTheirNodeWasKilled() throws Exception {
         int gamePort = freePort();
         InetSocketAddress game = new InetSocketAddress("127.0.0.1", gamePort);

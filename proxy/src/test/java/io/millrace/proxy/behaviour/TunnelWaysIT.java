@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** WebSockets from clients of either version of HTTP to backends of either, in clear text and over TLS. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class TunnelWaysIT {
     /** More than all windows and buffers on the way in one direction. */
     private static final int BULK_BYTES = 1_500_000;

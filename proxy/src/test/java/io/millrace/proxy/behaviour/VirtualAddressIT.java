@@ -19,11 +19,13 @@ import io.millrace.proxy.testing.TestTransport;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with virtual addresses: it binds them before it holds them, and ends keep-alive before it gives them up. */
+@Tag("lab")
 class VirtualAddressIT {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 

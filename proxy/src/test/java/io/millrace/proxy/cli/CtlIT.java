@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An operator looks at a node and steers it from the command line. */
 @ExtendWith(CleanState.class)
 @ExpectedLog("^FAILOVER ")
+@Tag("lab")
 class CtlIT {
 
     private static final String CTRL_C = "\u0003";
@@ -237,7 +238,6 @@ class CtlIT {
         assertThat(err.toString()).matches("millrace: (nobody answers|no answer) .*\n");
     }
 
-    @Tag("lab")
     @ParameterizedTest
     @ValueSource(strings = {"q", CTRL_C})
     void fitsTheTerminalAndLeavesItAsItWas(String key) throws Exception {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code millrace demo} as its user sees it. */
 @Timeout(120)
+@Tag("lab")
 final class DemoIT {
 
     @TempDir
@@ -41,7 +42,6 @@ final class DemoIT {
     }
 
     @Test
-    @Tag("lab")
     void servesReloadsAndStops() throws Exception {
         try (MillraceProcess demo = new MillraceProcess(arguments(ports))) {
             demo.awaitLine(line -> line.contains("Node listener web"));

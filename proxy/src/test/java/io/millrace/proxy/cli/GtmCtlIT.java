@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ctl gtm}, {@code ctl explain} and the traffic manager in {@code ctl status}. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"POOL_EMPTY", "FAILOVER"})
+@Tag("lab")
 class GtmCtlIT {
 
     private AdminNode node;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Links in {@code ctl}, in the capacity check and in drills. The links are loopback source addresses. */
+@Tag("lab")
 class LinksCtlIT {
 
     private static final String SETUP = """
@@ -128,7 +129,6 @@ class LinksCtlIT {
     }
 
     @Test
-    @Tag("lab")
     void tooMuchLoadForOneLineWarnsAndRefusesADrill() throws Exception {
         start("");
         String address = node.json("/status").at("/listeners/0/addresses/0").asText();

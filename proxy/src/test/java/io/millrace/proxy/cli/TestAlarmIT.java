@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ctl test-alarm} against mock receivers. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class TestAlarmIT {
 
     @TempDir

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes in a cluster, from their configuration on. */
+@Tag("lab")
 final class ClusterIT {
 
     private static final long TABLE = Mix.table("p", KeyKind.IPV4);

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node concludes from the requests that it held when it lost all its peers. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class CutOffIT {
     private static final String CONFIG = """
             listeners: [ { name: web, bind: "127.0.0.1:0", protocol: %s, pool: app } ]

@@ -8,11 +8,13 @@ import io.millrace.proxy.testing.NameServer;
 import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.TestNode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A pool of host names is resolved through the {@code dns} section and checked at its addresses. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class GtmHostNamesIT {
 
     private static void awaitAnswer(TestNode node, String expected) {

@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traffic manager as a part of a node: start, reload, events, metrics and stop. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class GtmNodeIT {
 
     private static final String LISTENER = """

@@ -16,12 +16,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What meters tell of traffic; {@link io.millrace.proxy.metrics.MetricsDocIT} has their names. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class MetersIT {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A collector is told by OTLP what a node has seen. */
 @ExtendWith(CleanState.class)
+@Tag("lab")
 class CollectorsIT {
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
     private static final String THEIRS = "00-" + TRACE + "-00f067aa0ba902b7-01";
@@ -226,7 +227,6 @@ class CollectorsIT {
 
     @Test
     @ExpectedLog({"the collector 127.0.0.1 does not take spans", "the collector 127.0.0.1 does not take meters"})
-    @Tag("lab")
     void aCollectorThatIsGoneCostsSpansAndNoTraffic() throws Exception {
         try (TestNode node = node(ReservedPort.next())) {
             for (int i = 0; i < 20; i++) {

@@ -28,12 +28,6 @@ public final class Certificates {
 
     private static final Duration VALIDITY = Duration.ofDays(365);
 
-    static {
-        // Netty and the JDK pass each private key through an in-memory PKCS#12 store. With the default of 10,000 PBKDF2
-        // iterations, that takes more CPU time than the rest of a TLS test.
-        System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
-    }
-
     private Certificates() {}
 
     /** The files of one certificate: its chain without the root, and its key, which nobody else may read. */

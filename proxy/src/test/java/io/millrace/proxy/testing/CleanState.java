@@ -56,7 +56,10 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
         CapturedLog.attached().takeWarnings();
         LoopTurns.letArrive();
         Baseline baseline = new Baseline(
-                OpenDescriptors.count(), nodeThreads().size(), UnreleasedBuffers.now(), expected(context).toList());
+                OpenDescriptors.count(),
+                nodeThreads().size(),
+                UnreleasedBuffers.now(),
+                expected(context).toList());
         context.getStore(ExtensionContext.Namespace.create(CleanState.class)).put("baseline", baseline);
     }
 
@@ -100,7 +103,8 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
     }
 
     /** What was there before the class; closing it, which the test engine does last, compares. */
-    private record Baseline(int descriptors, int loopThreads, UnreleasedBuffers buffers, List<Pattern> expected) implements AutoCloseable {
+    private record Baseline(int descriptors, int loopThreads, UnreleasedBuffers buffers, List<Pattern> expected)
+            implements AutoCloseable {
         @Override
         public void close() {
             List<String> remains = new ArrayList<>();
