@@ -13,6 +13,9 @@ final class CommandProcess {
 
     static ChildProcess start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
+                // A build under nohup would pass on an ignored SIGHUP.
+                "env",
+                "--default-signal=HUP",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
