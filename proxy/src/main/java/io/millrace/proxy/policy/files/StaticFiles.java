@@ -72,16 +72,20 @@ public final class StaticFiles implements LocalAction {
         String rewritten = head.forwardedPath();
         FilePath path = FilePath.parse(rewritten.isEmpty() ? "/" : rewritten);
         if (path == null) {
-            return counted(request, FileLookup.NOT_FOUND);
+            // No file may be served under this name, but it can be a path of the application.
+            FilePath fallback = root.fallback();
+            return fallback == null ? counted(request, FileLookup.NOT_FOUND) : lookUp(request, fallback, null);
         }
         String query = text(head, head.pathEnd(), head.targetEnd());
-        FileLookup lookup = new FileLookup(
-                threads,
-                request.worker(),
+        return lookUp(
+                request,
                 mounted ? path.withTrailingSlash(requested.endsWith("/")) : path,
-                directoryLocation(requested, query),
-                conditions(request),
-                request.header(RANGE));
+                directoryLocation(requested, query));
+    }
+
+    private Decision lookUp(Request request, FilePath path, @Nullable String directoryLocation) {
+        FileLookup lookup = new FileLookup(
+                threads, request.worker(), path, directoryLocation, conditions(request), request.header(RANGE));
         if (!threads.tryReserveLookup()) {
             return counted(request, FileLookup.OVERLOADED);
         }

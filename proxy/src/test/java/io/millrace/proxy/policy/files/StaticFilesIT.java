@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -50,6 +51,8 @@ final class StaticFilesIT {
         write("app/main.js", "main");
         write("text/long.txt", "line\n".repeat(30_000));
         write(".env", "secret");
+        write("app/.env", "secret");
+        write("app/lib/a.js", "a");
         write(".git/config", "secret");
         write(".well-known/acme-challenge/token", "token");
         write("../www-private/secret.txt", "secret");
@@ -137,6 +140,25 @@ final class StaticFilesIT {
     void fallsBackForMissingFilesOnly() throws IOException {
         assertThat(get("/app/users/7").text()).isEqualTo("shell");
         assertThat(get("/app/main.js").text()).isEqualTo("main");
+    }
+
+    @Test
+    void fallsBackForPathsThatCannotNameAFile() throws IOException {
+        for (String path : List.of(
+                "reset/" + "x".repeat(300),
+                "x/".repeat(2100),
+                "branch/fix%2Flogin",
+                "lib%2Fa.js",
+                "users/corp%5Cann",
+                "search/a%0Ab",
+                "main.js%00",
+                "tree/.github",
+                ".env",
+                "..%2Fdigits.txt",
+                "../app/main.js")) {
+            WireResponse response = get("/app/" + path);
+            assertThat(response.status() + " " + response.text()).as(path).isEqualTo("200 shell");
+        }
     }
 
     @ParameterizedTest
