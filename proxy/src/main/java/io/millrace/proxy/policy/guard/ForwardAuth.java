@@ -17,6 +17,8 @@ import io.millrace.proxy.pool.Pool;
 import io.millrace.proxy.tally.Tally;
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks an authentication service about each request. Only a complete 2xx response lets the request pass. */
@@ -27,9 +29,13 @@ public final class ForwardAuth implements RequestFilter {
     /** Where Authelia, oauth2-proxy and others name the user. */
     private static final List<String> USER_HEADERS = List.of("Remote-User", "X-Auth-Request-User", "X-Forwarded-User");
 
+    /** What a service verifies. It might believe or echo any other copied header, so it never sees the client's. */
+    private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie", "x-api-key", "x-auth-token");
+
     private final AuthConfig.Forward config;
     private final RoutePlan service;
     private final List<HeaderName> copied;
+    private final List<HeaderName> hiddenFromService;
     private final PolicyCounter allowed;
     private final PolicyCounter denied;
     private final PolicyCounter failed;
@@ -38,6 +44,10 @@ public final class ForwardAuth implements RequestFilter {
         this.config = config;
         service = new RoutePlan("auth", new Tally(), List.of(), new Forward(pool), List.of());
         copied = config.copyHeaders().stream().map(HeaderName::of).toList();
+        hiddenFromService = config.copyHeaders().stream()
+                .filter(name -> !CREDENTIALS.contains(name.toLowerCase(Locale.ROOT)))
+                .map(HeaderName::of)
+                .toList();
         allowed = scope.counter("auth", "allowed");
         denied = scope.counter("auth", "denied");
         failed = scope.counter("auth", "error");
@@ -53,9 +63,10 @@ public final class ForwardAuth implements RequestFilter {
 
     @Override
     public Decision apply(Request request) {
+        hiddenFromService.forEach(request::removeHeader);
+        String head = AuthRequest.head(request, config);
         copied.forEach(request::removeHeader);
-        return request.subrequest(
-                service, AuthRequest.head(request, config), config.timeout().toNanos(), this::decide);
+        return request.subrequest(service, head, config.timeout().toNanos(), this::decide);
     }
 
     private Decision decide(Request request, SubrequestResponse response) {

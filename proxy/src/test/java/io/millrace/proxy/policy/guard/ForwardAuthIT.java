@@ -37,7 +37,7 @@ final class ForwardAuthIT {
             return verdict;
         }));
         app = RecordingBackend.start(BackendScript.http(request ->
-                Answers.ok(Stream.of("Remote-User", "Remote-Groups", "X-Private")
+                Answers.ok(Stream.of("Remote-User", "Remote-Groups", "X-Private", "Authorization", "X-Api-Key")
                                 .flatMap(name -> request.fields().all(name).stream())
                                 .toList()
                         + request.text())));
@@ -103,6 +103,25 @@ final class ForwardAuthIT {
 
         assertThat(http.get(node, "/open", "remote-user", "root").body()).isEqualTo("[]");
         assertThat(asked).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(BothVersions.class)
+    void theServiceSeesTheClientsCredentialsAndTheBackendOnlyTheServices(BothVersions http) throws Exception {
+        node.reload(file("timeout: 1m").replace("Remote-Groups", "authorization, X-Api-Key, Cookie"));
+        String[] headers = {"authorization", "Bearer outer", "x-api-key", "k", "cookie", "s=1", "remote-user", "root"};
+
+        verdict = Answers.ok("", "Authorization: Bearer inner\r\n");
+        assertThat(http.get(node, "/", headers).body()).isEqualTo("[Bearer inner]");
+        Fields sent = asked.get(0).fields();
+        assertThat(sent.one("Authorization")).isEqualTo("Bearer outer");
+        assertThat(sent.one("X-Api-Key")).isEqualTo("k");
+        assertThat(sent.one("Cookie")).isEqualTo("s=1");
+        assertThat(sent.has("Remote-User")).isFalse();
+
+        verdict = Answers.ok("");
+        assertThat(http.get(node, "/", headers).body()).isEqualTo("[]");
+        assertThat(http.get(node, "/open", headers).body()).isEqualTo("[]");
     }
 
     @Test
