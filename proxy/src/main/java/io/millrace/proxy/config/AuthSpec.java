@@ -63,7 +63,7 @@ final class AuthSpec {
             "sign-in-parameter",
             Scalars.text("a query parameter name such as rd", 64, "[A-Za-z0-9._~-]+", text -> text),
             "rd",
-            "Query parameter of that redirect that holds the requested URL");
+            "Query parameter of that redirect that holds the requested URL, or its path if sign-in is a path");
     private static final Key<Duration> TIMEOUT = Key.withDefault(
             "timeout",
             Scalars.duration("50ms", "5m"),

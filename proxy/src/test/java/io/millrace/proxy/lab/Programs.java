@@ -3,10 +3,15 @@ package io.millrace.proxy.lab;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /** The programs of other makers that the lab works with. */
 final class Programs {
+    private static final String DIRECTORIES =
+            System.getenv("PATH") + File.pathSeparator + "/usr/sbin" + File.pathSeparator + "/sbin";
+
     private Programs() {}
 
     static String nginx() {
@@ -57,14 +62,22 @@ final class Programs {
         return find("chromedriver", "chromium-driver");
     }
 
+    /** Skips the test if the program is missing, because Debian has no package of it. */
+    static String oauth2Proxy() {
+        return search("oauth2-proxy").orElseGet(() -> Assumptions.abort("oauth2-proxy is not on the PATH"));
+    }
+
     private static String find(String name, String debianPackage) {
-        String folders = System.getenv("PATH") + File.pathSeparator + "/usr/sbin" + File.pathSeparator + "/sbin";
-        return Stream.of(folders.split(File.pathSeparator))
-                .map(folder -> Path.of(folder, name))
+        return search(name)
+                .orElseThrow(() -> new AssertionError(name + " is not installed, looked in " + DIRECTORIES
+                        + " (expected: the Debian package " + debianPackage + ")"));
+    }
+
+    private static Optional<String> search(String name) {
+        return Stream.of(DIRECTORIES.split(File.pathSeparator))
+                .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new AssertionError(name + " is not installed, looked in " + folders
-                        + " (expected: the Debian package " + debianPackage + ")"))
-                .toString();
+                .map(Path::toString);
     }
 }

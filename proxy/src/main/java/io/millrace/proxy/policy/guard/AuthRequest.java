@@ -8,6 +8,7 @@ import io.millrace.proxy.http.wire.HeaderName;
 import io.millrace.proxy.http.wire.RequestHead;
 import io.millrace.proxy.policy.Request;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,6 +28,11 @@ final class AuthRequest {
                     "Sec-WebSocket-")
             .map(HeaderName::of)
             .toList();
+
+    private static final Pattern LEADING_SLASHES = Pattern.compile("^/++");
+
+    /** The second slash of {@code //}, {@code /./} or {@code /../}. oauth2-proxy refuses these even in a query. */
+    private static final Pattern SECOND_SLASH = Pattern.compile("(?<=/\\.{0,2})/");
 
     private AuthRequest() {}
 
@@ -57,6 +63,15 @@ final class AuthRequest {
 
     static String originalUrl(Request request) {
         return scheme(request) + "://" + host(request.head()) + target(request.head());
+    }
+
+    /** The path and query as a redirect target that no browser reads as another host. */
+    static String originalPath(Request request) {
+        String target = LEADING_SLASHES.matcher(target(request.head())).replaceFirst("/");
+        String[] parts = target.replace("\\", "%5C").split("\\?", 2);
+        return parts.length == 1
+                ? parts[0]
+                : parts[0] + "?" + SECOND_SLASH.matcher(parts[1]).replaceAll("%2F");
     }
 
     private static boolean isPassedOn(RequestHead head, int field) {

@@ -110,8 +110,11 @@ public final class ForwardAuth implements RequestFilter {
     }
 
     private LocalResponse.Builder redirect(Request request, String signIn, SubrequestResponse response) {
+        // oauth2-proxy accepts a whole URL only for domains on its allow list.
+        boolean sameHost = signIn.startsWith("/") && !signIn.startsWith("//");
+        String original = sameHost ? AuthRequest.originalPath(request) : AuthRequest.originalUrl(request);
         String location = signIn + (signIn.contains("?") ? "&" : "?") + config.signInParameter() + "="
-                + URLEncoder.encode(AuthRequest.originalUrl(request), ISO_8859_1);
+                + URLEncoder.encode(original, ISO_8859_1);
         LocalResponse.Builder builder =
                 LocalResponse.status(302).header("Location", location).header("Cache-Control", "no-store");
         response.values(SET_COOKIE.toString()).forEach(cookie -> builder.header(SET_COOKIE.toString(), cookie));

@@ -1,6 +1,7 @@
 package io.millrace.proxy.policy.guard;
 
 import static io.millrace.proxy.policy.guard.BothVersions.HTTP_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.policy.guard.BothVersions.Reply;
@@ -13,6 +14,7 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireRequest;
+import java.net.URLDecoder;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -169,6 +171,25 @@ final class ForwardAuthIT {
                 .startsWith("https://id.test/start?a=1&rd=http%3A%2F%2F")
                 .endsWith("%2Fx%3Fy%3D%2526%26z");
         assertThat(app.connections()).isEmpty();
+    }
+
+    @Test
+    void aSignInPathGetsAReturnPathThatStaysOnTheHost() throws Exception {
+        verdict = "HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n";
+        node.reload(file("sign-in: /start"));
+
+        assertThat(signIn("/reports/7?a=%26&b=/c")).isEqualTo("/start?rd=/reports/7?a=%26&b=/c");
+        assertThat(signIn("/go?to=https://b.test/../c")).isEqualTo("/start?rd=/go?to=https:/%2Fb.test/..%2Fc");
+        assertThat(signIn("///b.test/x")).isEqualTo("/start?rd=/b.test/x");
+        assertThat(signIn("/\\b.test")).isEqualTo("/start?rd=/%5Cb.test");
+        assertThat(signIn("http://a?x")).isEqualTo("/start?rd=/?x");
+
+        node.reload(file("sign-in: //id.test/start"));
+        assertThat(signIn("/x")).isEqualTo("//id.test/start?rd=http://a/x");
+    }
+
+    private String signIn(String target) throws Exception {
+        return URLDecoder.decode(HTTP_1.get(node, target).headers().get("location"), US_ASCII);
     }
 
     @ParameterizedTest
