@@ -22,6 +22,7 @@ import io.millrace.proxy.http.wire.RequestHead;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.policy.RealClient;
 import io.millrace.proxy.policy.guard.AccessList;
+import io.millrace.proxy.route.OtherReadings;
 import io.millrace.proxy.route.RouteTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,7 +98,8 @@ final class RouteExplanation {
 
     private void explainRoute(@Nullable InetAddress client) {
         RouteTable<RouteConfig> table = RouteTables.of(listener, route -> route);
-        if (table.isAmbiguous(head)) {
+        OtherReadings<RouteConfig> readings = table.otherReadingsOrNull(head);
+        if (readings != null && readings.refused()) {
             line("route", "ambiguous: a backend may read the path or host as that of another route");
             line("action", "respond 400, because a protected route is involved");
             return;
@@ -110,9 +112,16 @@ final class RouteExplanation {
                         : route.label() + " (routes[" + listener.routes().indexOf(route) + "])");
         // Admission comes first: the listener's, then the route's.
         explainPolicies(route, client, PolicyConfig::protects);
+        if (readings != null) {
+            readings.targets().forEach(this::explainOtherRoute);
+        }
         explainPolicies(route, client, policy -> !policy.protects());
         String unrouted = listener.protocol().speaksHttp() ? "respond 404" : "close the connection";
         line("action", route == null ? unrouted : route.action().describe());
+    }
+
+    private void explainOtherRoute(RouteConfig other) {
+        line("also", "a backend may read the path as that of route " + other.label() + ", whose rate limits apply too");
     }
 
     private void explainPolicies(

@@ -1,5 +1,8 @@
 package io.millrace.proxy.config;
 
+import java.util.HashSet;
+import java.util.Set;
+
 /**
  * A match, with what happens to the requests that meet it.
  *
@@ -30,6 +33,32 @@ public record RouteConfig(MatchConfig match, String name, ActionConfig action, P
         AuthConfig listenerAuth = listener.find(AuthConfig.class);
         boolean exempt = listenerAuth != null && listenerAuth.protects() && skipsListenerAuth();
         return exempt || action.protects() || policies.all().stream().anyMatch(PolicyConfig::protects);
+    }
+
+    /**
+     * What can deny a request on this route, apart from rate limits. A request that has passed the checks of one route
+     * would pass equal checks of another.
+     */
+    public Set<Object> checks(Policies listener) {
+        Set<Object> checks = new HashSet<>();
+        AuthConfig listenerAuth = listener.find(AuthConfig.class);
+        if (listenerAuth != null && listenerAuth.protects() && !skipsListenerAuth()) {
+            checks.add(AuthConfig.class);
+        }
+        if (action.protects()) {
+            checks.add(action);
+        }
+        for (PolicyConfig policy : policies.all()) {
+            if (policy instanceof AuthConfig.Basic basic) {
+                checks.add(basic.users().path());
+            } else if (policy instanceof AuthConfig.Forward) {
+                // The service may decide by the path, so its verdict holds for this route only.
+                checks.add(match);
+            } else if (policy.protects() && !(policy instanceof RateLimitConfig)) {
+                checks.add(policy);
+            }
+        }
+        return Set.copyOf(checks);
     }
 
     /** Whether the route has {@code auth: off}. */

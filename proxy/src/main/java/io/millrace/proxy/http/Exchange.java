@@ -21,6 +21,7 @@ import io.millrace.proxy.policy.RouteTimeouts;
 import io.millrace.proxy.policy.SubrequestResponse;
 import io.millrace.proxy.pool.KeyRule;
 import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.route.OtherReadings;
 import io.millrace.proxy.tally.Course;
 import io.millrace.proxy.tls.TlsFacts;
 import java.util.concurrent.TimeUnit;
@@ -114,9 +115,13 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
      */
     void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
         RoutePlan route = current.routes().match(requestHead);
+        OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(requestHead);
+        if (readings != null && !readings.refused()) {
+            route = route.withRateLimitsOf(readings.targets());
+        }
         open(route == null ? current.unrouted() : route, requestHead, current, trusted, client);
         TlsFacts tls = client.tlsOrNull();
-        if (current.routes().isAmbiguous(head)) {
+        if (readings != null && readings.refused()) {
             fail(Failure.AMBIGUOUS);
         } else if (route != null && tls != null && !tls.covers(head.bytes(), head.hostStart(), head.hostEnd())) {
             fail(Failure.MISDIRECTED);

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.config.AuthConfig;
 import io.millrace.proxy.config.BodyLimitConfig;
 import io.millrace.proxy.config.ForwardConfig;
 import io.millrace.proxy.config.HeaderEditsConfig;
@@ -61,6 +62,9 @@ final class PlanCompiler {
         List<RequestFilter> filters = new ArrayList<>(
                 route.skipsListenerAuth() ? GuardCompiler.withoutAuth(listenerFilters) : listenerFilters);
         filters.addAll(requestFilters(route.policies(), route.name() == null ? route.match() : route.name(), scope));
+        // A route's own authentication is its last guard, so that rate limits slow down password guessing.
+        AuthConfig auth = route.policies().find(AuthConfig.class);
+        int rateLimitsEnd = filters.size() - (auth != null && auth.protects() ? 1 : 0);
         BodyLimitConfig maxBody = effective(BodyLimitConfig.class, route);
         BodyLimit bodyLimit = maxBody == null || maxBody.bytes() == BodyLimitConfig.UNLIMITED
                 ? null
@@ -76,6 +80,7 @@ final class PlanCompiler {
                 route.label(),
                 tallies.of(listener, route),
                 filters,
+                rateLimitsEnd,
                 action(route, scope),
                 forwarding(route, bodyLimit, scope),
                 responseFilters(route.policies(), scope));

@@ -14,6 +14,7 @@ import io.millrace.proxy.route.RouteTable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -32,10 +33,11 @@ public final class RouteTables {
             T target = compile.apply(route);
             Predicate<RequestHead> condition = RequestConditions.of(match);
             boolean guarded = route.isProtected(listener.policies());
+            Set<Object> checks = route.checks(listener.policies());
             for (String host : orAny(match.hosts())) {
                 for (Pattern regex : orAny(match.pathRegexes())) {
                     for (String path : orAny(match.paths())) {
-                        entries.add(new Route<>(host, path, regex, condition, guarded, target));
+                        entries.add(new Route<>(host, path, regex, condition, guarded, checks, target));
                     }
                 }
             }

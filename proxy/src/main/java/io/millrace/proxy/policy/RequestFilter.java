@@ -13,4 +13,9 @@ public interface RequestFilter {
     default boolean needsRecord() {
         return false;
     }
+
+    /** Whether it is a rate limit, which also counts requests that a backend may read as its route's. */
+    default boolean limitsRate() {
+        return false;
+    }
 }

@@ -18,6 +18,7 @@ public final class RoutePlan {
     private final String label;
     private final Tally tally;
     private final RequestFilter[] requestFilters;
+    private final int rateLimitsEnd;
     private final @Nullable ProxyAction proxyAction;
     private final Forwarding forwarding;
     private final ResponseFilter[] responseFilters;
@@ -30,14 +31,19 @@ public final class RoutePlan {
             List<RequestFilter> requestFilters,
             @Nullable Action action,
             List<ResponseFilter> responseFilters) {
-        this(label, tally, requestFilters, action, Forwarding.PLAIN, responseFilters);
+        this(label, tally, requestFilters, 0, action, Forwarding.PLAIN, responseFilters);
     }
 
-    /** A plan without an action serves the requests that match no route. */
+    /**
+     * A plan without an action serves the requests that match no route.
+     *
+     * @param rateLimitsEnd the index in {@code requestFilters} at which the rate limits of other routes would apply
+     */
     public RoutePlan(
             String label,
             Tally tally,
             List<RequestFilter> requestFilters,
+            int rateLimitsEnd,
             @Nullable Action action,
             Forwarding forwarding,
             List<ResponseFilter> responseFilters) {
@@ -48,12 +54,28 @@ public final class RoutePlan {
         this.label = label;
         this.tally = tally;
         this.requestFilters = steps.toArray(RequestFilter[]::new);
+        this.rateLimitsEnd = rateLimitsEnd;
         this.proxyAction = action instanceof ProxyAction proxy ? proxy : null;
         this.responseFilters = responseFilters.toArray(ResponseFilter[]::new);
         this.forwarding = forwarding;
         this.needsRecord = steps.stream().anyMatch(RequestFilter::needsRecord)
                 || forwarding.edits().stream().anyMatch(HeaderEdits::needsRecord)
                 || responseFilters.stream().anyMatch(ResponseFilter::needsRecord);
+    }
+
+    /** A plan for one request that also counts against the rate limits of {@code others}, each limit once. */
+    public RoutePlan withRateLimitsOf(List<RoutePlan> others) {
+        List<RequestFilter> filters = new ArrayList<>(List.of(requestFilters));
+        int end = rateLimitsEnd;
+        for (RoutePlan other : others) {
+            for (RequestFilter filter : other.requestFilters) {
+                if (filter.limitsRate() && !filters.contains(filter)) {
+                    filters.add(end++, filter);
+                }
+            }
+        }
+        // A local action is among the filters already.
+        return new RoutePlan(label, tally, filters, end, proxyAction, forwarding, List.of(responseFilters));
     }
 
     /** Whether its requests need a log record even without an access log. */

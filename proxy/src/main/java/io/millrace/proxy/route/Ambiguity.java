@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.http.wire.RequestHead;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Ambiguity<T> {
-    /** The routes with IPv6 hosts in one spelling, and the guarded ones also under each reading of their own path. */
-    private final Hosts<T> respelled;
+    private final OtherReadings<T> refused = new OtherReadings<>(true, List.of());
+
+    /** The routes with IPv6 hosts in one spelling. */
+    private final Hosts<T> withoutAliases;
+
+    /** The same, and the guarded ones also under each reading of their own path. */
+    private final Hosts<T> withAliases;
 
     private final boolean hasHosts;
     private final boolean hasAliases;
@@ -24,10 +33,15 @@ final class Ambiguity<T> {
     Ambiguity(List<Route<T>> routes) {
         List<Route<T>> all = new ArrayList<>();
         routes.forEach(route -> all.add(respelled(route, route.path())));
-        routes.stream().filter(Route::guarded).forEach(route -> all.addAll(aliases(route)));
-        this.respelled = new Hosts<>(all);
+        this.withoutAliases = new Hosts<>(all);
+        // Of two equal aliases the first counts.
+        routes.stream()
+                .filter(Route::guarded)
+                .sorted(Comparator.comparingInt(route -> -route.checks().size()))
+                .forEach(route -> all.addAll(aliases(route)));
         this.hasHosts = routes.stream().anyMatch(route -> route.host() != null);
         this.hasAliases = all.size() > routes.size();
+        this.withAliases = hasAliases ? new Hosts<>(all) : withoutAliases;
     }
 
     /** With these, {@code /a@b} does not get around the route {@code /a%40b}. */
@@ -46,47 +60,85 @@ final class Ambiguity<T> {
     private static <T> Route<T> respelled(Route<T> route, @Nullable String path) {
         String host =
                 route.host() != null && route.host().startsWith("[") ? HostSpelling.ipv6(route.host()) : route.host();
-        return new Route<>(host, path, route.pathRegex(), route.condition(), route.guarded(), route.target());
+        return new Route<>(
+                host, path, route.pathRegex(), route.condition(), route.guarded(), route.checks(), route.target());
     }
 
-    /** False if {@link #appliesTo} is certainly false. */
+    /** False if {@link #of} is certainly null. */
     boolean mayApplyTo(RequestHead request) {
         return hasAliases
                 || !PathReadings.isPlain(request.bytes(), request.pathStart(), request.pathEnd())
                 || hasIrregularHost(request);
     }
 
-    /** @param chosen the route that the request matches as it is written */
-    boolean appliesTo(RequestHead request, @Nullable Route<T> chosen) {
-        byte[] bytes = request.bytes();
-        HostRoutes<T> routes;
-        if (!hasIrregularHost(request)) {
-            routes = respelled.find(bytes, request.hostStart(), request.hostEnd());
-        } else if (bytes[request.hostStart()] == '[') {
-            byte[] host = HostSpelling.ipv6(bytes, request.hostStart(), request.hostEnd());
-            routes = respelled.find(host, 0, host.length);
-        } else {
-            return true;
+    /**
+     * Null if no reading leads to or from a guarded route.
+     *
+     * @param chosen the route that the request matches as it is written
+     */
+    @Nullable
+    OtherReadings<T> of(RequestHead request, @Nullable Route<T> chosen) {
+        if (hasIrregularHost(request) && request.bytes()[request.hostStart()] != '[') {
+            return refused;
         }
+        HostRoutes<T> routes = routesOfHost(withAliases, request);
         if (routes == null || !routes.anyGuarded()) {
-            return false;
+            return null;
         }
         int start = request.pathStart();
-        String path =
-                start == request.pathEnd() ? "/" : new String(bytes, start, request.pathEnd() - start, ISO_8859_1);
+        int length = request.pathEnd() - start;
+        String path = length == 0 ? "/" : new String(request.bytes(), start, length, ISO_8859_1);
         List<String> readings = path.startsWith("/") ? PathReadings.of(path) : List.of(path);
+        if (readings.isEmpty()) {
+            return refused;
+        }
+        List<@Nullable Route<T>> others = conflicts(routes, readings, request, chosen);
+        if (others.isEmpty()) {
+            return null;
+        }
+        // An alias must not hide the checks of the route that really has its path.
+        HostRoutes<T> real = hasAliases ? routesOfHost(withoutAliases, request) : null;
+        if (real != null) {
+            conflicts(real, readings, request, chosen).stream()
+                    .filter(Objects::nonNull)
+                    .forEach(others::add);
+        }
+        Set<T> targets = new LinkedHashSet<>();
+        for (Route<T> other : others) {
+            // A path without a route is denied too, with 404.
+            if (chosen == null || other == null || !chosen.checks().containsAll(other.checks())) {
+                return refused;
+            }
+            targets.add(other.target());
+        }
+        return new OtherReadings<>(false, List.copyOf(targets));
+    }
+
+    private @Nullable HostRoutes<T> routesOfHost(Hosts<T> hosts, RequestHead request) {
+        if (!hasIrregularHost(request)) {
+            return hosts.find(request.bytes(), request.hostStart(), request.hostEnd());
+        }
+        byte[] host = HostSpelling.ipv6(request.bytes(), request.hostStart(), request.hostEnd());
+        return hosts.find(host, 0, host.length);
+    }
+
+    /** The routes of the readings that conflict with the chosen one; null for a reading without a route. */
+    private List<@Nullable Route<T>> conflicts(
+            HostRoutes<T> routes, List<String> readings, RequestHead request, @Nullable Route<T> chosen) {
+        List<@Nullable Route<T>> found = new ArrayList<>();
         for (String reading : readings) {
             String decoded = PathReadings.decodeUnreserved(reading);
-            if (conflict(chosen, match(routes, decoded, request))) {
-                return true;
+            Route<T> other = match(routes, decoded, request);
+            if (conflict(chosen, other)) {
+                found.add(other);
             }
             // RFC 3986 makes /%61 and /a the same path. The undecoded one counts only if it is the guarded one.
             Route<T> undecoded = decoded.equals(reading) ? null : match(routes, reading, request);
             if (undecoded != null && undecoded.guarded() && conflict(chosen, undecoded)) {
-                return true;
+                found.add(undecoded);
             }
         }
-        return readings.isEmpty();
+        return found;
     }
 
     private boolean hasIrregularHost(RequestHead request) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.re2j.Pattern;
 import io.millrace.proxy.http.wire.RequestHead;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -16,13 +17,20 @@ import java.util.function.Predicate;
  * @param pathRegex searched for in the path, instead of {@code path}; {@code null} for none
  * @param condition what else the request must meet; {@code null} for nothing
  * @param guarded whether the route is protected, so that no other spelling of a path may lead around it
+ * @param checks what can deny a request on this route. Equal ones deny the same requests
  * @param target what a match answers, not {@code null}
  */
 public record Route<T>(
-        String host, String path, Pattern pathRegex, Predicate<RequestHead> condition, boolean guarded, T target) {
+        String host,
+        String path,
+        Pattern pathRegex,
+        Predicate<RequestHead> condition,
+        boolean guarded,
+        Set<?> checks,
+        T target) {
 
     public Route(String host, String path, T target) {
-        this(host, path, null, null, false, target);
+        this(host, path, null, null, false, Set.of(), target);
     }
 
     public Route {

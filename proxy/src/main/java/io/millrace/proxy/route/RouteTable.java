@@ -48,9 +48,9 @@ public final class RouteTable<T> {
         return route == null ? null : route.target();
     }
 
-    /** Whether a backend could read the host or path of a request as that of another route, with either route guarded. */
-    public boolean isAmbiguous(RequestHead request) {
-        return ambiguity != null && ambiguity.mayApplyTo(request) && ambiguity.appliesTo(request, route(request));
+    /** Null unless a backend could read the host or path of a request as that of another route, with either route guarded. */
+    public OtherReadings<T> otherReadingsOrNull(RequestHead request) {
+        return ambiguity != null && ambiguity.mayApplyTo(request) ? ambiguity.of(request, route(request)) : null;
     }
 
     /**

@@ -41,8 +41,10 @@ final class ExplainRequestTest {
 
     private final StringWriter output = new StringWriter();
 
+    private String text = FILE;
+
     private int explain(String... arguments) throws IOException {
-        Path file = Files.writeString(directory.resolve("lb.yaml"), FILE);
+        Path file = Files.writeString(directory.resolve("lb.yaml"), text);
         List<String> all = new ArrayList<>(List.of("check", file.toString(), "--explain"));
         all.addAll(List.of(arguments));
         PrintWriter writer = new PrintWriter(output, true);
@@ -63,6 +65,60 @@ final class ExplainRequestTest {
                 policy    route max-body: 2097152 bytes
                 action    pool: p
                 """);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # listener | the route as written | the route of another reading | served
+                    | LIMIT   |         | true
+                    |         | LIMIT   | true
+                    | BASIC   |         | true
+                    | FORWARD | LIMIT   | true
+                    | ACCESS  | ACCESS  | true
+                    | BASIC   | BASIC   | true
+            FORWARD | LIMIT   |         | true
+            FORWARD |         | OFF     | true
+            FORWARD | OFF     | OFF     | true
+                    |         | ACCESS  | false
+                    | LIMIT   | BASIC   | false
+                    | ACCESS  | FORWARD | false
+                    | BASIC   | DENY    | false
+                    | ACCESS  | NARROW  | false
+                    | BASIC   | STAFF   | false
+                    | FORWARD | FORWARD | false
+            FORWARD | OFF     |         | false
+            FORWARD | OFF     | LIMIT   | false
+            BASIC   |         | STAFF   | false
+            """)
+    void refusesOnlyAReadingThatWouldEscapeACheck(String listener, String chosen, String other, boolean served)
+            throws IOException {
+        String user = "ann:$apr1$salt$" + "a".repeat(21) + ".";
+        Files.writeString(directory.resolve("users"), user);
+        Files.writeString(directory.resolve("staff"), user);
+        text = """
+                listeners:
+                  - { name: web, bind: 127.0.0.1:8080, protocol: http, %s routes: [
+                      { %s name: pdf, match: { path-regex: "[.]pdf$" }, pool: p },
+                      { %s name: rest, %s } ] }
+                pools: [ { name: p, endpoints: [ 127.0.0.1:9 ] } ]
+                """.formatted(guard(listener), guard(chosen), guard(other), "DENY".equals(other) ? "" : "pool: p");
+
+        assertThat(explain("http://a/Order%20%2342.pdf")).as("%s", output).isZero();
+        assertThat(output.toString()).contains(served ? "as that of route rest, whose" : "respond 400");
+    }
+
+    private static String guard(String name) {
+        return switch (String.valueOf(name)) {
+            case "LIMIT" -> "rate-limit: { rate: 1/s },";
+            case "ACCESS" -> "access: { allow: 10.0.0.0/8 },";
+            case "NARROW" -> "access: { allow: 10.0.0.0/24 },";
+            case "BASIC" -> "auth: { basic: { users-file: users } },";
+            case "STAFF" -> "auth: { basic: { users-file: staff } },";
+            case "FORWARD" -> "auth: { forward: { pool: p } },";
+            case "OFF" -> "auth: off,";
+            case "DENY" -> "respond: { status: 403 },";
+            default -> "";
+        };
     }
 
     @ParameterizedTest

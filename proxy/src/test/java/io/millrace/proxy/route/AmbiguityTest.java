@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,7 @@ final class AmbiguityTest {
             guarded(null, "/a%40b", "escaped"),
             guarded(null, "/c:d", "unescaped"),
             guarded(null, "/caf%C3%A9", "accent"),
-            new Route<>(null, null, Pattern.compile("\\.php$"), null, true, "php"),
+            new Route<>(null, null, Pattern.compile("\\.php$"), null, true, Set.of("php"), "php"),
             guarded("inner.test", null, "inner"),
             guarded("127.0.0.1", null, "v4"),
             guarded("[::1]", null, "v6"),
@@ -37,30 +38,37 @@ final class AmbiguityTest {
             new Route<>(null, null, "rest")));
 
     private static Route<String> guarded(String host, String path, String target) {
-        return new Route<>(host, path, null, null, true, target);
+        return new Route<>(host, path, null, null, true, Set.of(target), target);
+    }
+
+    private static Route<String> rateLimited(String path, String target) {
+        return new Route<>(null, path, null, null, true, Set.of(), target);
     }
 
     private static String outcome(RouteTable<String> table, String host, String path) {
         RequestHead request = RequestHeads.of("GET " + path, host);
-        return table.isAmbiguous(request) ? REFUSED : table.match(request);
+        OtherReadings<String> readings = table.otherReadingsOrNull(request);
+        if (readings == null) {
+            return table.match(request);
+        }
+        return readings.refused() ? REFUSED : table.match(request) + " and " + String.join(" and ", readings.targets());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "//admin",
-                "/x/../admin",
                 "/admin;x",
                 "/x/..;/admin",
                 "/admin%2Fx",
                 "/%2fadmin",
-                "/x/%2e%2e/admin",
                 "/x%2F..%2Fadmin",
                 "/x\\..\\admin",
                 "/admin\\x",
                 "/admin%5cx",
                 "/;/admin",
                 "/admin/../api",
+                "/admin/..%2Fx/secret",
                 "/admin/%2e%2e/api",
                 "/api//../admin",
                 "/admin/open/..;/x",
@@ -96,6 +104,9 @@ final class AmbiguityTest {
         "/api/group%2Fproject;v=1, api",
         "/api/admin%2Fx, api",
         "/api/https%3A%2F%2Fa.test%2Fb%2F..%2Fc%3Fd%3D%252F;e//f, api",
+        "/x/../admin, admin and rest",
+        "/x/%2e%2e/admin, admin and rest",
+        "/Order%20%2342.php, php and rest",
         "//api, rest",
         "/api;x, rest",
         "/administrator;x, rest",
@@ -139,6 +150,40 @@ final class AmbiguityTest {
         assertThat(outcome(table, "a", "/%" + "25".repeat(4000))).isEqualTo("rest");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "//api, rest and api",
+        "/api/..%2Fx, api and rest",
+        "/api/..%2Fadmin, 400",
+        "/x@y, rest and alias",
+        "/p/q, 400"
+    })
+    void namesTheRoutesWhoseRateLimitsAReadingWouldEscape(String path, String outcome) {
+        RouteTable<String> table = new RouteTable<>(List.of(
+                rateLimited("/api", "api"),
+                rateLimited("/x%40y", "alias"),
+                guarded(null, "/admin", "admin"),
+                rateLimited("/p%5Cq", "first alias"),
+                guarded(null, "/p%2Fq", "equal alias"),
+                new Route<>(null, null, "rest")));
+
+        assertThat(outcome(table, "a", path)).isEqualTo(outcome);
+    }
+
+    @Test
+    void anAliasDoesNotHideTheRouteThatHasItsPath() {
+        RouteTable<String> table = new RouteTable<>(List.of(
+                rateLimited("/a%40b/c", "alias"), guarded(null, "/a@b", "real"), new Route<>(null, null, "rest")));
+
+        assertThat(outcome(table, "a", "/x%2F..%2Fa@b/c")).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void refusesAReadingThatLeavesAGuardedRouteForNone() {
+        assertThat(outcome(new RouteTable<>(List.of(rateLimited("/api", "api"))), "a", "/api/..%2Finternal"))
+                .isEqualTo(REFUSED);
+    }
+
     @Test
     void refusesAPathWithTooManyReadings() {
         assertThat(outcome(TABLE, "a", "/%" + "25".repeat(4000))).isEqualTo(REFUSED);
@@ -173,7 +218,7 @@ final class AmbiguityTest {
                 continue;
             }
             served++;
-            for (int backend = 0; backend < 10 && !outcome.equals("admin"); backend++) {
+            for (int backend = 0; backend < 10 && !outcome.startsWith("admin"); backend++) {
                 Collections.shuffle(steps, random);
                 String seen = path.toString();
                 for (UnaryOperator<String> step : steps.subList(0, random.nextInt(steps.size() + 1))) {

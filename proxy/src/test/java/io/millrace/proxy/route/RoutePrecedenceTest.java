@@ -6,6 +6,7 @@ import com.google.re2j.Pattern;
 import io.millrace.proxy.http.wire.Method;
 import io.millrace.proxy.testing.RequestHeads;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,6 +33,7 @@ final class RoutePrecedenceTest {
                 regex == null ? null : Pattern.compile(regex),
                 method == null ? null : request -> request.method() == method,
                 false,
+                Set.of(),
                 target);
     }
 

@@ -50,6 +50,11 @@ public final class RateLimiter implements RequestFilter {
         return waitNanos <= SECOND_NANOS ? RETRY_IN_A_SECOND : tooManyRequests((waitNanos - 1) / SECOND_NANOS + 1);
     }
 
+    @Override
+    public boolean limitsRate() {
+        return true;
+    }
+
     private long take(Request request) {
         if (oneBucket) {
             return buckets.take(VALUE, 0);

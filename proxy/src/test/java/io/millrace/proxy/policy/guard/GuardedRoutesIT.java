@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Conditions, access lists, rate limits and ambiguous paths over real connections. */
 final class GuardedRoutesIT {
     private static final String FORWARDED_FOR = "x-forwarded-for";
+    private static final String ORDER = "/Order%20%2342.pdf";
     private static final String FILE = """
             listeners:
               - name: web
@@ -80,7 +81,7 @@ final class GuardedRoutesIT {
         assertThat(http.get(node, "/%61dmin").status()).isEqualTo(403);
 
         long received = app.receivedBytes();
-        for (String path : List.of("//admin", "/x/..;/admin", "/x%2f..%2fapi", "/status;x", "/admin\\x")) {
+        for (String path : List.of("//admin", "/x/..;/admin", "/api/..%2fadmin", "/status;x", "/admin\\x")) {
             assertThat(http.get(node, path).status()).as(path).isEqualTo(400);
         }
         assertThat(app.receivedBytes()).isEqualTo(received);
@@ -133,6 +134,42 @@ final class GuardedRoutesIT {
                 .isEqualTo(200);
         assertThat(node.meter("millrace.policy.actions", "route", "api", "outcome", "rejected"))
                 .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(BothVersions.class)
+    void aRequestCountsOnceAgainstTheRateLimitOfEachOfItsReadings(BothVersions http) throws Exception {
+        reload("rate-limit: { rate: 5/h }", "rate-limit: { rate: 3/h }", "rate-limit: { rate: 2/h }");
+
+        assertThat(http.get(node, ORDER).body()).isEqualTo("beta");
+        assertThat(http.get(node, ORDER).body()).isEqualTo("beta");
+        assertThat(http.get(node, "/").status()).isEqualTo(429);
+        assertThat(http.get(node, ORDER).status()).isEqualTo(429);
+        assertThat(node.meter("millrace.policy.actions", "route", "rest", "outcome", "rejected"))
+                .isEqualTo(2);
+        assertThat(node.meter("millrace.policy.actions", "route", "pdf", "outcome", "allowed"))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void theRateLimitOfAnotherReadingAppliesAfterAccessAndBeforeAuthentication() throws Exception {
+        Files.writeString(directory.resolve("users"), "ann:$apr1$salt$" + "a".repeat(21) + ".");
+        String guards = "access: { deny: 192.0.2.1 }, auth: { basic: { users-file: '%s' } }";
+        reload("", guards.formatted(directory.resolve("users")), "rate-limit: { by: route, rate: 1/h }");
+
+        assertThat(HTTP_1.get(node, ORDER, FORWARDED_FOR, "192.0.2.1").status()).isEqualTo(403);
+        assertThat(HTTP_1.get(node, ORDER).status()).isEqualTo(401);
+        assertThat(HTTP_1.get(node, ORDER).status()).isEqualTo(429);
+    }
+
+    private void reload(String ofListener, String ofPdf, String ofRest) throws Exception {
+        node.reload(
+                file("127.0.0.1").replaceFirst("(?s)routes:.*(?=pools:)", """
+                %s
+                    routes:
+                      - { name: pdf, match: { path-regex: "[.]pdf\\$" }, pool: beta, %s }
+                      - { name: rest, pool: app, %s }
+                """.formatted(ofListener, ofPdf, ofRest)));
     }
 
     @Test
