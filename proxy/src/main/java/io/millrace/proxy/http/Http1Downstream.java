@@ -92,6 +92,10 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     private boolean inputEnded;
     private boolean draining;
     private boolean served;
+
+    /** Whether the connection closes for a timeout or for memory, so that the rest of an upload gets no extra time. */
+    private boolean evicted;
+
     private long arrivedNanos;
     private int answersAhead;
     private long unsentBytes;
@@ -567,7 +571,8 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             }
             out.discard();
         }
-        if (!body.complete() || failure.status() == 408) {
+        evicted = failure.status() == 408;
+        if (!body.complete() || evicted) {
             keepAlive = false;
         }
         return true;
@@ -723,7 +728,8 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         }
         worker.cancelDeadline(deadline);
         exchange.dispose();
-        new LingeringClose(worker, socket, inputEnded, this::ended).begin();
+        UploadDiscard upload = evicted ? null : new UploadDiscard(http.discardSlots(), counters.discardOverflows());
+        new LingeringClose(worker, socket, inputEnded, upload, this::ended).begin();
     }
 
     private void close() {
@@ -795,6 +801,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             return;
         }
         Failure failure = Failure.OUT_OF_MEMORY;
+        evicted = true;
         boolean mayRespond = !hasUnsent();
         if (state == State.READING_HEAD) {
             noteHeadShed(mayRespond ? failure.status() : 0);
@@ -864,6 +871,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
                     }
                 }
                 case READING_HEAD -> {
+                    evicted = true;
                     counters.failures().get(Failure.HEAD_TIMEOUT).increment();
                     recordRefused(
                             Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());

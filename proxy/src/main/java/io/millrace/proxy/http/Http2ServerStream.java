@@ -50,8 +50,8 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
      */
 
     /**
-     * How much of a request is taken and dropped once its answer is out, and how long, before the stream is reset: as much as behind the
-     * last answer of an HTTP/1.1 connection. Most requests are complete by then; and there are clients (curl 7.88) that lose an answer
+     * How much of a request is taken and dropped once its answer is out, and how long, before the stream is reset.
+     * Most requests are complete by then; and there are clients (curl 7.88) that lose an answer
      * when the reset comes together with it.
      */
     private static final int LINGER_BYTES = 16 * 1024 * 1024;

@@ -13,6 +13,7 @@ public final class HttpCounters {
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder ended = new LongAdder();
     private final LongAdder pipelinePauses = new LongAdder();
+    private final LongAdder discardOverflows = new LongAdder();
     private final LongAdder upgrades = new LongAdder();
     private final Map<Refusal, LongAdder> refusals = adders(Refusal.class);
     private final Map<Refusal, LongAdder> badAnswers = adders(Refusal.class);
@@ -47,6 +48,11 @@ public final class HttpCounters {
     /** Times a client was not read on because it had not taken the answers to its earlier requests. */
     public LongAdder pipelinePauses() {
         return pipelinePauses;
+    }
+
+    /** Uploads that got only 2 s after an early response, because their worker was discarding too many. */
+    public LongAdder discardOverflows() {
+        return discardOverflows;
     }
 
     /** Connections that became tunnels. */

@@ -11,6 +11,7 @@ import io.millrace.proxy.http.wire.Progress;
 import io.millrace.proxy.http.wire.RequestHead;
 import io.millrace.proxy.http.wire.ResponseHead;
 import io.millrace.proxy.http.wire.TrailerRule;
+import io.millrace.proxy.loop.Allowance;
 import io.millrace.proxy.loop.Footprint;
 import io.millrace.proxy.loop.HolderState;
 import io.millrace.proxy.loop.LogBudget;
@@ -48,6 +49,7 @@ public final class HttpWorker implements MemoryHolder {
     private final ArrayDeque<ResponseHead> responseHeads = new ArrayDeque<>();
     private final ArrayDeque<AccessRecord> records = new ArrayDeque<>();
     private final LogBudget badMessageLog = new LogBudget();
+    private final Allowance discardSlots = new Allowance(UploadDiscard.SLOTS_PER_WORKER);
     private final Course refused = new Course();
     private final RequestText requestText = new RequestText();
     private final TrailerText requestTrailers = new TrailerText(TrailerRule.OF_REQUEST);
@@ -68,6 +70,11 @@ public final class HttpWorker implements MemoryHolder {
 
     LogBudget badMessageLog() {
         return badMessageLog;
+    }
+
+    /** The closing connections that discard an upload. */
+    Allowance discardSlots() {
+        return discardSlots;
     }
 
     /** The course of a request that comes to nothing. Ownership: shared; begun and reported within one call. */

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Why: closing with unread bytes makes the kernel send a reset, and a client that sees the reset first loses the answer.
  *
  * <p>Limits: {@value #MAX_BYTES} bytes are dropped, within 2 s of FIN, and 30 s may pass without the client taking anything;
- * then the connection is reset.
+ * then the connection is reset. An {@link UploadDiscard} lifts the first two limits for a while.
  *
  * <p>Spec: RFC 9112 section 9.6. Threading: the connection's worker.
  */
@@ -29,6 +29,7 @@ public final class LingeringClose extends Deadline implements SocketHandler {
     private final Worker worker;
     private final TcpSocket socket;
     private final Runnable onEnd;
+    private final UploadDiscard uploadOrNull;
     private int dropped;
     private boolean sent;
     private boolean inputEnded;
@@ -39,6 +40,11 @@ public final class LingeringClose extends Deadline implements SocketHandler {
      * @param onEnd called once, when the socket is closed
      */
     public LingeringClose(Worker worker, TcpSocket socket, boolean inputEnded, Runnable onEnd) {
+        this(worker, socket, inputEnded, null, onEnd);
+    }
+
+    LingeringClose(Worker worker, TcpSocket socket, boolean inputEnded, UploadDiscard uploadOrNull, Runnable onEnd) {
+        this.uploadOrNull = uploadOrNull;
         this.worker = worker;
         this.socket = socket;
         this.inputEnded = inputEnded;
@@ -66,16 +72,39 @@ public final class LingeringClose extends Deadline implements SocketHandler {
     /** Waits on while the client still takes what was written before. */
     @Override
     protected void onDeadline() {
-        if (sent || socket.unsentBytes() >= unsentBytes && !socket.throttled()) {
+        if (sent && uploadContinues()) {
+            worker.setDeadline(this, MAX_LINGER_NANOS);
+        } else if (sent || socket.unsentBytes() >= unsentBytes && !socket.throttled()) {
             socket.reset();
         } else {
+            endUpload();
             unsentBytes = socket.unsentBytes();
             worker.setDeadline(this, MAX_STALL_NANOS);
         }
     }
 
+    private boolean uploadContinues() {
+        if (uploadOrNull == null) {
+            return false;
+        }
+        if (socket.throttled()) {
+            // The silence is that of the bandwidth group.
+            uploadOrNull.onData();
+        }
+        return uploadOrNull.onPeriodEnd();
+    }
+
+    private void endUpload() {
+        if (uploadOrNull != null) {
+            uploadOrNull.end();
+        }
+    }
+
     @Override
     public void onData(ByteBuf in) {
+        if (uploadOrNull != null && uploadOrNull.onData()) {
+            return;
+        }
         dropped += in.readableBytes();
         if (dropped > MAX_BYTES) {
             socket.reset();
@@ -109,6 +138,7 @@ public final class LingeringClose extends Deadline implements SocketHandler {
     @Override
     public void onClosed() {
         worker.cancelDeadline(this);
+        endUpload();
         onEnd.run();
     }
 }

@@ -6,7 +6,7 @@ public final class Allowance {
     private final int limit;
     private int taken;
 
-    Allowance(int limit) {
+    public Allowance(int limit) {
         this.limit = limit;
     }
 

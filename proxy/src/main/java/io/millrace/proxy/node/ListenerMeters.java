@@ -87,6 +87,11 @@ final class ListenerMeters {
                 "Times reading from a client paused because it did not read its responses",
                 tags,
                 http.pipelinePauses());
+        meters.counter(
+                "millrace.http.discard.overflows",
+                "Uploads that got only 2 s after an early response because too many were being discarded",
+                tags,
+                http.discardOverflows());
         http.refusals()
                 .forEach((reason, count) -> meters.counter(
                         "millrace.http.requests.refused",
