@@ -55,6 +55,12 @@ final class DnsRecords {
         if (record instanceof StaticRecord.Cname) {
             return Type.CNAME;
         }
+        if (record instanceof StaticRecord.Mx) {
+            return Type.MX;
+        }
+        if (record instanceof StaticRecord.Srv) {
+            return Type.SRV;
+        }
         return record instanceof StaticRecord.Txt ? Type.TXT : Type.CAA;
     }
 
@@ -72,8 +78,21 @@ final class DnsRecords {
             data.write(caa.flags());
             writeStrings(caa.tag(), data);
             data.writeBytes(caa.value().getBytes(StandardCharsets.UTF_8));
+        } else if (record instanceof StaticRecord.Mx mx) {
+            writeTarget(data, mx.target(), mx.preference());
+        } else if (record instanceof StaticRecord.Srv srv) {
+            writeTarget(data, srv.target(), srv.priority(), srv.weight(), srv.port());
         }
         return data.toByteArray();
+    }
+
+    /** Writes 16-bit numbers, then the target. */
+    private static void writeTarget(ByteArrayOutputStream data, String target, int... numbers) {
+        for (int number : numbers) {
+            data.write(number >> 8);
+            data.write(number);
+        }
+        data.writeBytes(target.equals(StaticRecord.NO_TARGET) ? new byte[1] : DnsNames.toWire(target));
     }
 
     private static void writeStrings(String text, ByteArrayOutputStream data) {

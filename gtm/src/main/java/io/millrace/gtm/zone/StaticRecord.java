@@ -7,6 +7,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface StaticRecord {
 
+    /** The root name, as the target of an MX or SRV record. */
+    String NO_TARGET = ".";
+
     /** The absolute owner name. A first label of {@code *} makes it a wildcard. */
     String name();
 
@@ -21,4 +24,11 @@ public sealed interface StaticRecord {
     record Txt(String name, int ttlSeconds, String text) implements StaticRecord {}
 
     record Caa(String name, int ttlSeconds, int flags, String tag, String value) implements StaticRecord {}
+
+    /** A mail exchanger. The target {@link #NO_TARGET} means that the name accepts no mail (RFC 7505). */
+    record Mx(String name, int ttlSeconds, int preference, String target) implements StaticRecord {}
+
+    /** The location of a service. The target {@link #NO_TARGET} means that it is not offered (RFC 2782). */
+    record Srv(String name, int ttlSeconds, int priority, int weight, int port, String target)
+            implements StaticRecord {}
 }

@@ -97,6 +97,18 @@ public final class ZonesBuilder {
         owner.service = resolver;
     }
 
+    /** Rejects static records beside a service that can answer with a CNAME, which hides them (RFC 2181, 10.1). */
+    public void checkCnameService(String serviceName) {
+        String name = DnsNames.normalize(serviceName);
+        List<String> types =
+                owner(name).rrsets.keySet().stream().map(Type::string).toList();
+        if (!types.isEmpty()) {
+            throw new IllegalArgumentException(name + " can be answered with a CNAME, which hides its "
+                    + String.join(" and ", types) + " records from resolvers (expected: those records at the CNAME's"
+                    + " target or under another name, or only pools of IP addresses in this service)");
+        }
+    }
+
     /** Rejects a name server inside the domains that has no address, since resolvers could not reach it. */
     public void checkNameServer(String nameServer) {
         String name = DnsNames.normalize(nameServer);
@@ -136,7 +148,7 @@ public final class ZonesBuilder {
             records.add(DnsRecords.soa(domain));
             domain.nameServers().forEach(server -> records.add(DnsRecords.ns(domain, server)));
         }
-        for (int type : List.of(Type.CNAME, Type.TXT, Type.CAA)) {
+        for (int type : List.of(Type.CNAME, Type.TXT, Type.CAA, Type.MX, Type.SRV)) {
             owner.rrset(type).forEach(record -> records.add(DnsRecords.of(record)));
         }
         ServiceResolver resolver =
@@ -191,6 +203,6 @@ public final class ZonesBuilder {
 
     private static IllegalArgumentException addressConflict(String name) {
         return new IllegalArgumentException(
-                name + " is a service and has static addresses (expected: only TXT and CAA records beside a service)");
+                name + " is a service and has static addresses (expected: no A or AAAA record beside a service)");
     }
 }

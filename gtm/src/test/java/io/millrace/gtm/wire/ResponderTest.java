@@ -59,6 +59,10 @@ class ResponderTest {
             www          | HTTPS | NOERROR  |                                      | true
             www          | NS    | NOERROR  |                                      | true
             www          | ANY   | NOERROR  | 192.0.2.2                            | false
+            www          | MX    | NOERROR  | 0 .                                  | false
+            mail         | MX    | NOERROR  | 10 host.gtm.test. 65535 mx.example.net. | false
+            mail         | A     | NOERROR  |                                      | true
+            _sip._tcp    | SRV   | NOERROR  | 1 2 5060 host.gtm.test.              | false
             below.www    | A     | NXDOMAIN |                                      | true
             x.y.apps     | A     | NOERROR  | 192.0.2.2                            | false
             apps         | A     | NOERROR  |                                      | true

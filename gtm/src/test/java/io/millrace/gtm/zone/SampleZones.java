@@ -49,6 +49,10 @@ public final class SampleZones {
                 cname("*.links", "link.gtm.test"),
                 new StaticRecord.Txt("www.gtm.test", 300, "say \"hi\" \\065 é"),
                 new StaticRecord.Txt("long.gtm.test", 300, "x".repeat(2000)),
+                new StaticRecord.Mx("mail.gtm.test", 300, 10, "host.gtm.test"),
+                new StaticRecord.Mx("mail.gtm.test", 300, 65535, "mx.example.net"),
+                new StaticRecord.Mx("www.gtm.test", 300, 0, StaticRecord.NO_TARGET),
+                new StaticRecord.Srv("_sip._tcp.gtm.test", 300, 1, 2, 5060, "host.gtm.test"),
                 new StaticRecord.Caa("gtm.test", 300, 0, "issue", "ca.example")));
         for (int i = 0; i < 40; i++) {
             records.add(address("many", "198.51.100." + i));

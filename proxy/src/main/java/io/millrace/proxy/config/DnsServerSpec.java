@@ -77,8 +77,8 @@ final class DnsServerSpec {
     private DnsServerSpec() {}
 
     /** Checks the domains of the {@code gtm} section, and that the services fit into them. */
-    static void check(Values gtm, List<Located<String>> serviceNames, Reading reading) {
-        DomainChecks.check(gtm.items(DOMAINS), serviceNames, reading);
+    static void check(Values gtm, GtmServiceSpec services, Reading reading) {
+        DomainChecks.check(gtm.items(DOMAINS), services.names(), services.cnameServices(), reading);
     }
 
     static DnsServerConfig build(Values gtm) {

@@ -82,6 +82,7 @@ final class GtmServiceSpec {
     private final Reading reading;
     private final Set<String> domains = new HashSet<>();
     private final List<Located<String>> names = new ArrayList<>();
+    private final Set<String> cnameServices = new HashSet<>();
     private final List<GtmService> services = new ArrayList<>();
     /** Many policies name the same pools, and share one list. */
     private final Map<List<String>, List<String>> poolLists = new HashMap<>();
@@ -106,6 +107,11 @@ final class GtmServiceSpec {
 
     List<Located<String>> names() {
         return names;
+    }
+
+    /** The names of the services that can answer with a CNAME. */
+    Set<String> cnameServices() {
+        return cnameServices;
     }
 
     List<GtmService> services() {
@@ -230,6 +236,8 @@ final class GtmServiceSpec {
                             item.spot(),
                             "pool " + pool.name() + " has host names, but a domain's own name cannot be a CNAME"
                                     + " (expected: a pool of IP addresses)");
+                } else if (pool.hostNames()) {
+                    cnameServices.add(service.of(NAME));
                 }
                 list.add(pool.name());
             }

@@ -118,7 +118,7 @@ final class GtmSpec implements ValueType<GtmSpec.Parsed> {
             DeferredList.forEach(gtm, POOLS, reading, pools::add);
             DeferredList.forEach(gtm, SERVICES, reading, services::add);
         });
-        DnsServerSpec.check(gtm, services.names(), reading);
+        DnsServerSpec.check(gtm, services, reading);
         List<Located<InetSocketAddress>> binds = gtm.says(BIND)
                 ? CrossChecks.present(gtm.items(BIND))
                 : List.of(new Located<>(Addresses.bind().ofText(":" + DNS_PORT), Spot.of(node, path)));

@@ -22,11 +22,16 @@ final class StaticRecordSpec {
         AAAA,
         CNAME,
         TXT,
-        CAA
+        CAA,
+        MX,
+        SRV
     }
 
     private static final Pattern CAA =
             Pattern.compile("([0-9]{1,3}) +([A-Za-z0-9]{1,15}) +(?:\"([ !#-~]*)\"|([!#-~]+))");
+
+    private static final Pattern MX = Pattern.compile("([0-9]{1,5}) +([^ ]+)");
+    private static final Pattern SRV = Pattern.compile("([0-9]{1,5}) +([0-9]{1,5}) +([0-9]{1,5}) +([^ ]+)");
 
     private static final Key<String> NAME = Key.required(
             "name",
@@ -38,7 +43,8 @@ final class StaticRecordSpec {
     private static final Key<List<Located<String>>> VALUE = Key.required(
             "value",
             new ListType<>("values", Scalars.text("text", 8000, "[\\s\\S]*", text -> text), 1, 256, true),
-            "An address, a host name, text, or for CAA: 0 issue \"letsencrypt.org\". A list makes several records");
+            "An address, a host name or text. For CAA: 0 issue \"letsencrypt.org\". For MX: 10 mail.example.com."
+                    + " For SRV: 0 5 5060 sip.example.com. A list makes several records");
     private static final Key<Integer> TTL = Key.optional("ttl", DomainSpec.TTL_TYPE, "the domain's", "Time to live");
 
     static final Section SECTION = new Section(List.of(NAME, TYPE, VALUE, TTL));
@@ -92,7 +98,40 @@ final class StaticRecordSpec {
             case CNAME -> new StaticRecord.Cname(owner, ttl, target(value, domain));
             case TXT -> new StaticRecord.Txt(owner, ttl, value);
             case CAA -> caa(owner, ttl, value);
+            case MX -> mx(owner, ttl, value, domain);
+            case SRV -> srv(owner, ttl, value, domain);
         };
+    }
+
+    private static StaticRecord mx(String owner, int ttl, String value, String domain) throws Refused {
+        Matcher parts = MX.matcher(value);
+        if (!parts.matches()) {
+            throw new Refused("not an MX record", "preference and host name, such as 10 mail.example.com");
+        }
+        return new StaticRecord.Mx(owner, ttl, number(parts.group(1)), targetOrNone(parts.group(2), domain));
+    }
+
+    private static StaticRecord srv(String owner, int ttl, String value, String domain) throws Refused {
+        Matcher parts = SRV.matcher(value);
+        if (!parts.matches()) {
+            throw new Refused(
+                    "not an SRV record", "priority, weight, port and host name, such as 0 5 5060 sip.example.com");
+        }
+        return new StaticRecord.Srv(
+                owner,
+                ttl,
+                number(parts.group(1)),
+                number(parts.group(2)),
+                number(parts.group(3)),
+                targetOrNone(parts.group(4), domain));
+    }
+
+    private static int number(String digits) throws Refused {
+        return Scalars.whole(digits, 0, 65_535, "numbers 0..65535");
+    }
+
+    private static String targetOrNone(String value, String domain) throws Refused {
+        return value.equals(StaticRecord.NO_TARGET) ? value : target(value, domain);
     }
 
     private static InetAddress address(String value, boolean ipv4) throws Refused {

@@ -93,7 +93,12 @@ class DnsServerSpecTest {
     @CsvSource(delimiter = '|', textBlock = """
             { name: a, type: A, value: "::1" }                       | "::1"       | wrong address family
             { name: a, type: A, value: 192.0.2.256 }                 | 192.0.2.256 | not an IP address
-            { name: a, type: MX, value: b }                          | MX          | unknown value
+            { name: a, type: PTR, value: b }                         | PTR         | unknown value
+            { name: a, type: MX, value: mail }                       | mail        | not an MX record
+            { name: a, type: MX, value: 65536 mail }                 | 65536       | 0..65535
+            { name: a, type: MX, value: 10 192.0.2.1 }               | 10 192      | not a host name
+            { name: a, type: SRV, value: 0 5060 sip }                | 0 5060      | not an SRV record
+            { name: a, type: SRV, value: 0 0 70000 sip }             | 0 0         | 0..65535
             { name: a.gmt.test, type: A, value: 192.0.2.1 }          | a.gmt.test  | name outside the domain
             { name: "a.*.b", type: TXT, value: x }                   | "a.*.b"     | * only as the whole first label
             { name: "@", type: CNAME, value: example.org }           | example.org | CNAME record and other data
@@ -123,6 +128,53 @@ class DnsServerSpecTest {
     }
 
     @Test
+    void readsMxAndSrvRecords() {
+        List<Domain> domains = server(withRecords("""
+                        { name: "@", type: MX, value: [ 10 mail, 65535 MX.example.net. ] }, \
+                        { name: www, type: MX, value: 0 . }, \
+                        { name: _sip._tcp, type: SRV, value: 1 2 5060 www }""")).domains();
+
+        assertThat(domains.get(0).records())
+                .containsExactly(
+                        new StaticRecord.Mx("gtm.test", 3600, 10, "mail.gtm.test"),
+                        new StaticRecord.Mx("gtm.test", 3600, 65535, "mx.example.net"),
+                        new StaticRecord.Mx("www.gtm.test", 3600, 0, StaticRecord.NO_TARGET),
+                        new StaticRecord.Srv("_sip._tcp.gtm.test", 3600, 1, 2, 5060, "www.gtm.test"));
+    }
+
+    /** The service www answers with a CNAME only after a failover. */
+    private static String withCnameBackup(String records) {
+        return withRecords(records)
+                .replace("[ 192.0.2.1 ] }", "[ 192.0.2.1 ] }, { name: cdn, addresses: cdn.example }")
+                .replace("default: [ p ]", "default: p, backup: cdn");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TXT, x", "CAA, 0 issue ca.example", "MX, 10 mail", "SRV, 0 0 1 sip"})
+    void recordsBesideAServiceThatCanAnswerACnameAreRefused(String type, String value) {
+        String record = "{ name: www, type: " + type + ", value: " + value + " }";
+
+        assertOneProblemAt(withCnameBackup(record), "www.gtm", "hides its " + type + " records");
+        assertThat(server(withCnameBackup(record.replace("www", "_below.www")))
+                        .domains()
+                        .get(0)
+                        .records())
+                .hasSize(1);
+    }
+
+    @Test
+    void warnsOfATargetThatIsAnAlias() {
+        String file = withCnameBackup("""
+                { name: link, type: CNAME, value: a.example }, \
+                { name: "@", type: MX, value: [ 1 link, 2 mail ] }, \
+                { name: _a._tcp, type: SRV, value: 0 0 1 www }""").replace("ns.example.com", "www.gtm.test");
+
+        assertThat(((ConfigReader.Valid) ConfigReader.read("lb.yaml", file)).warnings())
+                .extracting(warning -> warning.message().split(" can be answered with a CNAME", -1)[0])
+                .containsExactlyInAnyOrder("link.gtm.test", "www.gtm.test", "www.gtm.test");
+    }
+
+    @Test
     void theExamplesOfTheManualFormOneFileWithTheDefaultLimits() throws IOException {
         StringBuilder file = new StringBuilder();
         Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)
@@ -134,6 +186,6 @@ class DnsServerSpecTest {
 
         assertThat(server.rateLimit()).isEqualTo(ResponseRateLimit.DEFAULT);
         assertThat(server.tcp()).isEqualTo(TcpLimits.DEFAULT);
-        assertThat(server.domains().get(0).records()).hasSize(5);
+        assertThat(server.domains().get(0).records()).hasSize(7);
     }
 }
