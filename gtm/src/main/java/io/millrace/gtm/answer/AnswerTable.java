@@ -111,7 +111,9 @@ public final class AnswerTable {
         if (service == null) {
             return null;
         }
-        int match = match(service, ServiceQuery.of(type, source, random));
+        // As a subnet, for its scope, and as the resolver, for the policy of a private address.
+        int match = match(
+                service, ServiceQuery.of(type, source, random).viaResolver(ServiceQuery.of(type, source, random)));
         PolicyStatus policy = policy(service, match);
         return new Explanation(
                 service.service(),
@@ -124,7 +126,7 @@ public final class AnswerTable {
     }
 
     private int match(IndexedService service, ServiceQuery query) {
-        return service.sources().match(routingGeo, query.ipv6(), query.high(), query.low());
+        return service.sources().match(routingGeo, query);
     }
 
     private PolicyStatus policy(IndexedService service, int match) {

@@ -5,6 +5,7 @@ import io.millrace.gtm.model.PoolRole;
 import io.millrace.gtm.model.QuerySource;
 import io.millrace.gtm.model.QuerySource.Block;
 import io.millrace.gtm.model.QuerySource.Geo;
+import io.millrace.gtm.source.PrivateRanges;
 import io.millrace.gtm.zone.ServiceQuery;
 import io.millrace.healthcheck.Health;
 import io.netty.util.NetUtil;
@@ -66,6 +67,9 @@ public record Explanation(
                 matched != null
                         ? from + " matches " + matched + " of policy " + name
                         : from + " matches no listed source, so policy " + name + " applies");
+        if (matched == null && service.policies().size() > 1 && PrivateRanges.contains(source)) {
+            steps.add(from + " is private: if it is an EDNS Client Subnet, the resolver's address decides instead");
+        }
         for (PoolRole role : PoolRole.values()) {
             for (AddressPoolStatus pool : policy.pools(role)) {
                 steps.add(role + " " + pool.describe());

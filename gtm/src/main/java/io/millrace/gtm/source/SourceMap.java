@@ -5,6 +5,7 @@ import io.millrace.gtm.model.GtmService;
 import io.millrace.gtm.model.QuerySource;
 import io.millrace.gtm.model.QuerySource.Block;
 import io.millrace.gtm.model.QuerySource.Geo;
+import io.millrace.gtm.zone.ServiceQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -20,7 +21,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SourceMap {
     private static final int NO_POLICY = -1;
-    private static final int SCOPE_FIELD_BITS = 8;
+
+    // A match holds the scope in its lowest 8 bits, then a flag for a source that no policy names, then the policy.
+    private static final int SCOPE_MASK = 0xff;
+    private static final int UNNAMED = 0x100;
+    private static final int POLICY_SHIFT = 9;
 
     private record Claim(Block block, int policy) {}
 
@@ -60,7 +65,7 @@ public final class SourceMap {
             }
         }
         claims.sort((a, b) -> compare(a.block(), b.block()));
-        int background = geo.isEmpty() ? fallback : NO_POLICY;
+        int background = policies == 0 ? fallback : NO_POLICY;
         ipv4 = flatten(claims, false, background);
         ipv6 = flatten(claims, true, background);
         geoRules = geo.entrySet().stream()
@@ -84,6 +89,23 @@ public final class SourceMap {
     }
 
     /**
+     * Returns the match of a query. A private client subnet that no policy names gets the policy of the resolver (RFC
+     * 7871, section 11.3), so the scope of an unnamed subnet never covers both private and public addresses.
+     */
+    public int match(GeoData geo, ServiceQuery query) {
+        int match = match(geo, query.ipv6(), query.high(), query.low());
+        ServiceQuery resolver = query.resolver();
+        if (resolver == null || (match & UNNAMED) == 0) {
+            return match;
+        }
+        RangeTable ranges = PrivateRanges.table(query.ipv6());
+        int range = ranges.find(query.high(), query.low());
+        int scope = Math.max(scopeBits(match), ranges.scopeBits(range, query.high(), query.low()));
+        int policy = policy(ranges.value(range) == 0 ? match : match(geo, resolver));
+        return (policy << POLICY_SHIFT) | scope;
+    }
+
+    /**
      * Returns a match for {@link #policy} and {@link #scopeBits}. The scope lies within one range of each table that
      * was consulted, so every address in it takes the same path to the same policy.
      */
@@ -100,15 +122,15 @@ public final class SourceMap {
             int named = Arrays.binarySearch(rule.values, facts.value(range));
             policy = named < 0 ? NO_POLICY : rule.policies[named];
         }
-        return ((policy == NO_POLICY ? fallback : policy) << SCOPE_FIELD_BITS) | scope;
+        return policy == NO_POLICY ? (fallback << POLICY_SHIFT) | UNNAMED | scope : (policy << POLICY_SHIFT) | scope;
     }
 
     /** The index of the matched policy in its service. */
     public static int policy(int match) {
-        return match >>> SCOPE_FIELD_BITS;
+        return match >>> POLICY_SHIFT;
     }
 
     public static int scopeBits(int match) {
-        return match & ((1 << SCOPE_FIELD_BITS) - 1);
+        return match & SCOPE_MASK;
     }
 }

@@ -12,7 +12,8 @@ import org.xbill.DNS.Type;
 @NullMarked
 final class ServiceLookup {
 
-    private final ServiceQuery question = new ServiceQuery();
+    private final ServiceQuery ofResolver = new ServiceQuery();
+    private final ServiceQuery ofSubnet = new ServiceQuery();
     private final ServiceAnswer answer = new ServiceAnswer();
     private final ClientSubnet subnet;
     private final Requester requester;
@@ -34,10 +35,11 @@ final class ServiceLookup {
                 case Type.AAAA -> ServiceQuery.Type.AAAA;
                 default -> ServiceQuery.Type.OTHER;
             };
+            long bits = random.nextLong();
+            ServiceQuery question = ofResolver.set(asked, requester.ipv6(), requester.high(), requester.low(), bits);
             if (subnet.hasAddress()) {
-                question.set(asked, subnet.ipv6(), subnet.high(), subnet.low(), random.nextLong());
-            } else {
-                question.set(asked, requester.ipv6(), requester.high(), requester.low(), random.nextLong());
+                question = ofSubnet.set(asked, subnet.ipv6(), subnet.high(), subnet.low(), bits)
+                        .viaResolver(ofResolver);
             }
             resolver.resolve(question, answer);
             subnet.requireScope(answer.scopeBits());

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link ServiceResolver} is asked. The source is the EDNS Client Subnet if the query has one with a prefix
@@ -24,6 +25,7 @@ public final class ServiceQuery {
     private long high;
     private long low;
     private long random;
+    private @Nullable ServiceQuery resolver;
 
     /** A query for callers outside the server, which may allocate. */
     public static ServiceQuery of(Type type, InetAddress source, long random) {
@@ -38,7 +40,19 @@ public final class ServiceQuery {
         this.high = high;
         this.low = low;
         this.random = random;
+        this.resolver = null;
         return this;
+    }
+
+    /** Marks the source as a client subnet. {@code resolver} is the same query with the resolver as its source. */
+    public ServiceQuery viaResolver(ServiceQuery resolver) {
+        this.resolver = resolver;
+        return this;
+    }
+
+    /** The query with the resolver as its source; null unless the source of this one is a client subnet. */
+    public @Nullable ServiceQuery resolver() {
+        return resolver;
     }
 
     public Type type() {

@@ -10,6 +10,7 @@ import io.millrace.gtm.model.GtmService;
 import io.millrace.gtm.model.QuerySource;
 import io.millrace.gtm.model.QuerySource.Block;
 import io.millrace.gtm.model.QuerySource.Geo;
+import io.millrace.gtm.zone.ServiceQuery;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,50 @@ final class SourceMapTest {
     void theLastPolicyTakesSourcesThatMatchNone() {
         assertThat(match("200.0.0.1", policy("10.0.0.0/8", "p", ""), policy("11.0.0.0/8", "p", "")))
                 .isEqualTo("policy 1 scope 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.168.1.0, policy 1 scope 16",
+        "172.31.0.0, policy 1 scope 12",
+        "100.64.0.0, policy 1 scope 10",
+        "127.0.0.0, policy 1 scope 8",
+        "fd00:1::, policy 1 scope 7",
+        "10.0.0.0, policy 1 scope 16",
+        "10.1.0.0, policy 2 scope 16",
+        "172.32.0.0, policy 0 scope 11",
+        "193.0.0.0, policy 0 scope 8",
+        "2001:db8::, policy 0 scope 3"
+    })
+    void theResolverDecidesForAPrivateSubnetThatNoPolicyNames(String subnet, String expected) {
+        assertThat(matchSubnet(
+                        subnet,
+                        GeoData.NONE,
+                        policy("", "p", ""),
+                        policy("203.0.113.0/24", "p", ""),
+                        policy("10.1.0.0/16", "p", "")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aPrivateSubnetCanBeNamedByTheFallbackPolicyOrByGeoipData() {
+        AccessPolicy resolvers = policy("203.0.113.0/24", "p", "");
+        GeoData.Builder geo = new GeoData.Builder();
+        geo.add(Block.of(ip("10.0.0.0"), 8), GeoField.COUNTRY, Geo.code("SG"));
+
+        assertThat(matchSubnet("10.1.0.0", GeoData.NONE, resolvers, policy("10.0.0.0/8", "p", "")))
+                .isEqualTo("policy 1 scope 8");
+        assertThat(matchSubnet("10.1.0.0", geo.build(), resolvers, policy("country:SG", "p", "")))
+                .isEqualTo("policy 1 scope 8");
+        assertThat(matchSubnet("10.1.0.0", GeoData.NONE, resolvers)).isEqualTo("policy 0 scope 0");
+    }
+
+    /** The resolver is 203.0.113.53. */
+    private static String matchSubnet(String subnet, GeoData geo, AccessPolicy... policies) {
+        ServiceQuery query = ServiceQuery.of(ServiceQuery.Type.A, ip(subnet), 0)
+                .viaResolver(ServiceQuery.of(ServiceQuery.Type.A, ip("203.0.113.53"), 0));
+        int match = new SourceMap(new GtmService("s", 1, List.of(policies))).match(geo, query);
+        return "policy " + SourceMap.policy(match) + " scope " + SourceMap.scopeBits(match);
     }
 
     /** The window is at the start, the middle and the end of each family, and across the two halves of IPv6. */

@@ -90,6 +90,20 @@ class GtmAdminIT {
     }
 
     @Test
+    void aPrivateClientSubnetIsAnsweredByTheResolversAddress() throws Exception {
+        try (AdminNode node =
+                AdminNode.start(directory, ADMIN + twoRegions().replace("203.0.113.0/24", "127.0.0.0/8"))) {
+            DnsClient dns = client(node.node());
+            assertThat(dns.resolve(WWW, "192.168.1.0")).containsExactly(WEST);
+            assertThat(dns.resolve(WWW, "203.0.113.0")).containsExactly(EAST);
+            assertThat(node.json("/gtm/explain?name=" + WWW + "&from=192.168.1.0")
+                            .path("reasons")
+                            .toString())
+                    .contains("the resolver's address decides");
+        }
+    }
+
+    @Test
     void explainsAndRefusesMistakes() throws Exception {
         try (AdminNode node = AdminNode.start(directory, ADMIN + twoRegions())) {
             JsonNode explained = node.json("/gtm/explain?name=WWW.gtm.example.&from=203.0.113.0/24");
