@@ -73,8 +73,11 @@ final class HaSpec {
             "Active and standby nodes with Keepalived");
 
     private static final Key<Long> LOCAL_AS = Key.required("local-as", AS_NUMBER, "AS number of this node");
-    private static final Key<InetAddress> BGP_ROUTER_ID =
-            Key.optional("router-id", IP, "an IPv4 address of the machine", "BGP router ID, as an IPv4 address");
+    private static final Key<InetAddress> BGP_ROUTER_ID = Key.optional(
+            "router-id",
+            IP,
+            "the machine's lowest IPv4 address that is not virtual",
+            "BGP router ID, as an IPv4 address");
     private static final Key<InetAddress> NEIGHBOR_ADDRESS =
             Key.required("address", IP, "Address of a directly connected router");
     private static final Key<Long> NEIGHBOR_AS = Key.required("as", AS_NUMBER, "AS number of the router");

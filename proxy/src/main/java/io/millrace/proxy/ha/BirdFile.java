@@ -35,6 +35,8 @@ public final class BirdFile {
         InetAddress routerId = bgp.routerId();
         if (routerId != null) {
             file.append("router id " + IpLiteral.text(routerId) + ";\n");
+        } else if (bgp.neighbors().stream().anyMatch(neighbor -> neighbor.address() instanceof Inet4Address)) {
+            file.append(routerIdFromOwnAddress(ips));
         }
         file.append("\nprotocol device {\n}\n");
         Duration bfd = bgp.bfd();
@@ -51,6 +53,16 @@ public final class BirdFile {
             file.append(session(i + 1, bgp, bgp.neighbors().get(i)));
         }
         return file.toString();
+    }
+
+    /** BIRD takes the machine's lowest IPv4 address. A node with a direct IPv4 neighbor has one that is its own. */
+    private static String routerIdFromOwnAddress(List<InetAddress> virtualIps) {
+        String excluded = virtualIps.stream()
+                .filter(Inet4Address.class::isInstance)
+                .map(ip -> "-" + hostRoute(ip) + ", ")
+                .collect(Collectors.joining());
+        return "# Not from an address that is the same on all nodes.\nrouter id from " + excluded
+                + "-\"docker0\", -\"virbr0\", \"*\";\n";
     }
 
     private static String routes(String family, List<InetAddress> ips) {

@@ -116,6 +116,22 @@ class HaCommandTest {
         assertAccepted("bird -p -c \"$0\"");
     }
 
+    @Tag("lab")
+    @Test
+    void birdTakesItsRouterIdFromAnAddressOfThisNodeAlone() throws IOException {
+        assertThat(run("bird", "admin: {}", "addresses: [ 9.0.0.1, 9.0.0.2 ], " + BGP))
+                .isZero();
+        assertAccepted("""
+                ip link add one up type veth peer name docker0; ip link set docker0 up; ip link set lo up
+                ip address add 10.0.0.7/24 dev one; ip address add 9.9.0.1/16 dev docker0
+                ip address add 9.0.0.1/32 dev lo; ip address add 9.0.0.2/32 dev lo
+                timeout 60 bird -f -c "$0" -s "$0.ctl" &
+                trap "kill $!" EXIT
+                until birdc -s "$0.ctl" show status > "$0.status" 2>&1; do kill -0 $!; sleep 0.05; done
+                cat "$0.status"; grep -q "Router ID is 10.0.0.7" "$0.status"
+                """);
+    }
+
     /** Runs a script on the generated file, in a network namespace of its own. */
     private void assertAccepted(String script) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
