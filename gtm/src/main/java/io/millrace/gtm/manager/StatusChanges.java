@@ -115,7 +115,8 @@ final class StatusChanges {
             add(kind, availability(!wasDown), availability(wasDown), old, policy);
         }
         PoolRole was = old == null ? PoolRole.DEFAULT : old.role();
-        if (was != policy.role()) {
+        // With nothing available, the default pools are only a last resort. That is no failback.
+        if (was != policy.role() && policy.reason() != PolicyStatus.Reason.ALL_DOWN) {
             Kind kind = was == PoolRole.DEFAULT ? Kind.FAILOVER : Kind.FAILBACK;
             add(kind, was.toString(), policy.role().toString(), old, policy);
         }

@@ -33,7 +33,7 @@ public record TrafficEvent(
         POOL_UNAVAILABLE,
         /** A policy switched to its backup pools. */
         FAILOVER,
-        /** A policy switched to its default pools. */
+        /** A policy switched to its default pools, other than by ALL_DOWN. */
         FAILBACK,
         /** None of the pools of a policy is available. */
         ALL_DOWN,

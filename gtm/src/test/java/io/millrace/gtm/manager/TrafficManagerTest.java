@@ -200,6 +200,16 @@ final class TrafficManagerTest {
     }
 
     @Test
+    void theLossOfTheBackupTooIsNoFailback() {
+        fail(A);
+        events.clear();
+        fail(A, B);
+        assertThat(events)
+                .extracting(TrafficEvent::kind)
+                .containsExactly(Kind.ADDRESS_DOWN, Kind.POOL_UNAVAILABLE, Kind.ALL_DOWN);
+    }
+
+    @Test
     void aManualFailbackWaitsForTheOperator() throws IOException {
         load(manual());
         fail(A);

@@ -172,15 +172,40 @@ final class Shifts {
         if (loser < 0 && everAvailable(tier)) {
             cameBack(tier, before, next, nowNanos);
         } else if (loser >= 0 && everAvailable(loser)) {
-            failedOver(loser, before, next, Evidence.ofLoss(next.members(loser), nowNanos), nowNanos);
+            failedOver(loser, before, next, causeOfFailover(loser, before, next, nowNanos), nowNanos);
         }
+    }
+
+    /** A tier also loses traffic without losing a member: to a tier that recovers, by a hold, or by a reload. */
+    private Evidence causeOfFailover(int loser, Decided before, Decided next, long nowNanos) {
+        Evidence loss = Evidence.ofLoss(next.members(loser), nowNanos);
+        if (supplyChanged(loser, before, next)) {
+            return loss.and(loser, before.supply(loser), next.supply(loser));
+        }
+        for (int other = 0; other < tiers(before, next); other++) {
+            if (supplyChanged(other, before, next)) {
+                return loss.and(other, before.supply(other), next.supply(other));
+            }
+        }
+        return word == null && loss.causes().isEmpty()
+                ? loss.and("no endpoint changed; the pool's settings, a hold or a slow start moved the traffic")
+                : loss;
+    }
+
+    private static boolean supplyChanged(int tier, Decided before, Decided next) {
+        return before.supply(tier).availableWeight() != next.supply(tier).availableWeight()
+                || before.supply(tier).knownWeight() != next.supply(tier).knownWeight();
     }
 
     /** A switchover may leave no endpoint for a moment. If a lower tier serves after that, it is a failover too. */
     private void tellFailoverAfterOutage(Decided before, Decided next, long nowNanos) {
         int tier = highestChangedOrNone(before, next);
         if (tier >= 0 && next.part(tier) == 0 && everAvailable(tier)) {
-            failedOver(tier, before, next, Evidence.ofReturn(next.all(), nowNanos), nowNanos);
+            Evidence returned = Evidence.ofReturn(next.all(), nowNanos);
+            Evidence cause = supplyChanged(tier, before, next)
+                    ? returned.and(tier, before.supply(tier), next.supply(tier))
+                    : returned.and(Words.tier(tier) + " has recovered from the outage, and waits for its failback");
+            failedOver(tier, before, next, cause, nowNanos);
         }
     }
 
@@ -211,10 +236,7 @@ final class Shifts {
 
     private void failedOver(int tier, Decided before, Decided next, Evidence cause, long nowNanos) {
         back = null;
-        Evidence evidence = cause.and(tier, before.supply(tier), next.supply(tier));
-        if (word != null) {
-            evidence = evidence.and(word);
-        }
+        Evidence evidence = word == null ? cause : cause.and(word);
         String after = Words.shares(next.selection());
         if (measuring.goesOn(Kind.FAILOVER, Words.tier(tier), evidence.signNanos(), nowNanos)) {
             measuring.goOn(after, evidence.causes(), next.selection(), next.part(tier) > 0, nowNanos);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
@@ -184,6 +185,44 @@ class FailoverCasesTest {
         revive("b");
         assertThat(rig.share(1)).isEqualTo(1);
         assertThat(rig.kinds()).endsWith(Kind.POOL_BACK, Kind.FAILOVER);
+    }
+
+    @Test
+    void aFailoverToABackupThatRecoversNamesThatBackup() {
+        start(SPILL, "a1 a2", "b");
+        kill("b");
+        kill("a1");
+        revive("b");
+        rig.run(ofSeconds(60));
+        assertThat(rig.share(1)).isPositive();
+        assertThat(causesOfFailovers())
+                .contains("tier 1 available 0 of 1 -> 1 of 1")
+                .doesNotContain("tier 0 available 1 of 2 -> 1 of 2");
+    }
+
+    @Test
+    void aFailoverByAHoldNamesOnlyTheHold() {
+        start(policy(0, true), "a", "b");
+        rig.monitor.setHolds("db", List.of(new FailbackHold("db", 0, 0, List.of())), true, "held by lb-2");
+        rig.run(ofSeconds(1));
+        assertThat(causesOfFailovers()).containsExactly("held by lb-2");
+    }
+
+    @Test
+    void aFailoverAfterAnOutageOfBothTiersNamesTheOutage() {
+        start(policy(0, true), "a", "b");
+        apply(policy(0, true), "-a", "-b");
+        rig.monitor.setHolds("db", List.of(new FailbackHold("db", 0, 0, List.of())), true, "held by lb-2");
+        rig.run(ofSeconds(1));
+        start(policy(0, true), "a", "b");
+        assertThat(causesOfFailovers()).endsWith("tier 0 has recovered from the outage, and waits for its failback");
+    }
+
+    private List<String> causesOfFailovers() {
+        return rig.transitions(Kind.FAILOVER).stream()
+                .flatMap(event -> event.causes().stream())
+                .map(Cause::words)
+                .toList();
     }
 
     @Test

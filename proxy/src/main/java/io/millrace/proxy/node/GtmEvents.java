@@ -124,7 +124,9 @@ final class GtmEvents {
             case ENDPOINT_DOWN -> hasHealth(pool, event.subject(), Health.DOWN);
             case ENDPOINT_DEGRADED -> hasHealth(pool, event.subject(), Health.DEGRADED);
             case POOL_EMPTY -> pool != null && !pool.available();
-            case FAILOVER -> policies.anyMatch(policy -> policy.role() == PoolRole.BACKUP);
+            case FAILOVER ->
+                policies.anyMatch(
+                        policy -> policy.role() == PoolRole.BACKUP || policy.reason() == PolicyStatus.Reason.ALL_DOWN);
             case PANIC_ENTERED ->
                 policies.anyMatch(policy -> !policy.available(PoolRole.DEFAULT) && !policy.available(PoolRole.BACKUP));
             case GEOIP_FAILED ->

@@ -9,7 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.gtm.model.OverrideTarget;
+import io.millrace.gtm.model.TrafficOverride;
 import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
@@ -22,6 +26,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -121,7 +126,7 @@ class GtmNodeIT {
     }
 
     @Test
-    @ExpectedLog({"ENDPOINT_DOWN", "POOL_EMPTY", "FAILOVER", "more transitions"})
+    @ExpectedLog({"ENDPOINT_DOWN", "POOL_EMPTY", "FAILOVER", "PANIC_ENTERED", "more transitions"})
     void eventsAndMetricsStayBoundedWithManyServices() throws Exception {
         int services = GtmMetrics.MAX_LISTED + 200;
         try (SwitchableCheck check = new SwitchableCheck();
@@ -155,6 +160,17 @@ class GtmNodeIT {
                             .find("millrace.gtm.policy.on.backup")
                             .gauges())
                     .hasSize(GtmMetrics.MAX_LISTED);
+
+            TrafficManager manager = node.node().gtmOrNull().manager();
+            manager.setOverrides(List.of(new TrafficOverride(
+                    new OverrideTarget.Addresses("west", null),
+                    TrafficOverride.Setting.OFFLINE,
+                    new AdminOverride.Origin("alice", "::1", "", Instant.EPOCH),
+                    null)));
+            assertThat(manager.status().table().pool("west").available()).isFalse();
+            assertThat(GtmEvents.isOpen(events.get(2), manager.status()))
+                    .as("the loss of the backup does not resolve the failover's alert")
+                    .isTrue();
         }
     }
 }
