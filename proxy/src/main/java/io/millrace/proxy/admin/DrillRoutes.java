@@ -17,6 +17,7 @@ import io.millrace.proxy.node.InForce;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.pool.Pool;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -152,6 +153,8 @@ final class DrillRoutes {
         if (plan.abort() == null) {
             warnings.add("the plan has no abort.error-rate, so failing requests alone do not end it");
         }
+        warnOfTtl("traffic-moved-within", plan.expect().trafficMovedWithin(), impact, warnings);
+        warnOfTtl("traffic-returned-within", plan.expect().trafficReturnedWithin(), impact, warnings);
         return Answer.json(new DrillPreview(
                 plan.name(),
                 impact.lost(),
@@ -161,6 +164,17 @@ final class DrillRoutes {
                 warnings,
                 impact,
                 PredictionText.lines(impact)));
+    }
+
+    private static void warnOfTtl(String key, @Nullable Duration limit, Prediction impact, List<String> warnings) {
+        int ttlSeconds = impact.policies().stream()
+                .filter(policy -> policy.addressPools().stream().anyMatch(pool -> pool.lost() && pool.shareNow() > 0))
+                .mapToInt(Prediction.PolicyShift::ttlSeconds)
+                .max()
+                .orElse(0);
+        if (limit != null && limit.compareTo(Duration.ofSeconds(ttlSeconds)) <= 0) {
+            warnings.add(key + " cannot be met, because it includes the DNS TTL of " + ttlSeconds + " s");
+        }
     }
 
     private Prediction predict(DrillPlan plan) {

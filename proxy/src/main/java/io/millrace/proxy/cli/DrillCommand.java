@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "  fail: [ { zone: zone-a }, { address-pool: singapore } ]",
             "  duration: 10m",
             "  abort: { error-rate: 2%%, window: 10s }",
-            "  expect: { traffic-moved-within: 5s, failed-requests: 0 }"
+            "  expect: { traffic-moved-within: 40s, failed-requests: 0 }"
         })
 @NullMarked
 final class DrillCommand {

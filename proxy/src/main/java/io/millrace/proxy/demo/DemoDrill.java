@@ -34,7 +34,7 @@ public record DemoDrill(Path plan, Path report) {
                 depth: probe                 # health checks fail, so detection is timed too; `state` switches at once
                 duration: 12s
                 abort: { error-rate: 2%%, window: 5s }
-                expect: { traffic-moved-within: 5s, traffic-returned-within: 15s, failed-requests: 0 }
+                expect: { traffic-moved-within: 10s, traffic-returned-within: 15s, failed-requests: 0 }
                 """.formatted(DemoRegions.SUPPORTED ? ", { address-pool: region-a }" : "");
     }
 }

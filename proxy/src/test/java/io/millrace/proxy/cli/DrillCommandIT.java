@@ -96,8 +96,18 @@ final class DrillCommandIT {
     }
 
     @Test
+    void thePreviewWarnsOfALimitWithinTheTtl() throws IOException {
+        String plan = plan(
+                "{ fail: { address-pool: east }, expect: { traffic-moved-within: 30s, traffic-returned-within: 31s } }");
+
+        assertThat(millrace(0, "drill", "preview", plan))
+                .contains("traffic-moved-within cannot be met, because it includes the DNS TTL of 30 s")
+                .doesNotContain("traffic-returned-within");
+    }
+
+    @Test
     void aDrillWithoutTrafficEndsByItselfAndDoesNotPass() throws IOException {
-        String plan = plan("{ fail: { address-pool: east }, duration: 1s, expect: { traffic-moved-within: 1s } }");
+        String plan = plan("{ fail: { address-pool: east }, duration: 1s, expect: { traffic-moved-within: 1m } }");
         Path page = directory.resolve("report.html");
 
         assertThat(millrace(1, "drill", "run", plan, "--html", page.toString())).contains("its time is up");

@@ -58,7 +58,7 @@ class DrillClusterIT {
             depth: probe
             duration: 8s
             abort: { error-rate: 2%, window: 5s }
-            expect: { traffic-moved-within: 8s, failed-requests: 0 }
+            expect: { traffic-moved-within: 18s, failed-requests: 0 }
             """;
 
     private static final String NODE = """

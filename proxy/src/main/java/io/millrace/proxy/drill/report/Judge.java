@@ -11,6 +11,7 @@ import io.millrace.proxy.drill.report.DrillReport.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +165,7 @@ final class Judge {
                             : Timing.of(times.move90Millis(), "not moved"));
         }
         if (!evidence.dns().isEmpty()) {
-            timings.add(dns(Timing.of(times.dnsChangeMillis(), "unchanged")));
+            timings.add(dns(DnsChange::changeMillis, "unchanged"));
         }
         return timings;
     }
@@ -179,14 +180,28 @@ final class Judge {
                             : Timing.of(times.returnMillis(), "not returned"));
         }
         if (!evidence.dns().isEmpty()) {
-            timings.add(dns(Timing.of(times.dnsReturnMillis(), "not returned")));
+            timings.add(dns(DnsChange::returnMillis, "not returned"));
         }
         return timings;
     }
 
-    private Timing dns(Timing timing) {
-        int ttl = evidence.dns().stream().mapToInt(DnsChange::ttlSeconds).max().orElse(0);
-        return new Timing(timing.millis(), true, "DNS answers " + timing.text() + " (TTL " + ttl + " s)");
+    /** The slowest policy. Its clients follow only when the old answer has expired in their resolvers. */
+    private Timing dns(Function<DnsChange, @Nullable Long> answerMillis, String otherwise) {
+        long slowestMillis = -1;
+        String text = "";
+        for (DnsChange change : evidence.dns()) {
+            Long millis = answerMillis.apply(change);
+            if (millis == null) {
+                return Timing.of(null, "DNS answers " + otherwise);
+            }
+            long totalMillis = millis + change.ttlSeconds() * 1000L;
+            if (totalMillis > slowestMillis) {
+                slowestMillis = totalMillis;
+                text = "DNS " + Units.time(totalMillis) + " (answers " + Units.time(millis) + ", TTL "
+                        + change.ttlSeconds() + " s)";
+            }
+        }
+        return new Timing(slowestMillis, true, text);
     }
 
     private Expectation within(String name, Duration limit, Timing timing) {
@@ -230,7 +245,8 @@ final class Judge {
                 .filter(node -> node.state() == Coverage.UNREACHABLE)
                 .forEach(node -> notes.add("Node " + node.name() + " was unreachable throughout, and is not counted."));
         if (returning) {
-            notes.add("Traffic is still returning. The time to return will be added to this report.");
+            notes.add("Traffic was still returning when this report was made. For the time to return, run"
+                    + " `millrace drill report` later.");
         } else if (evidence.hasEndpoints() && times.returnMillis() == null) {
             notes.add(
                     restored == null

@@ -183,8 +183,30 @@ class ReportBuilderTest {
         DrillReport report = report(node, second);
         assertThat(report.times().dnsChangeMillis()).isEqualTo(6_000);
         assertThat(report.times().dnsReturnMillis()).isEqualTo(1_000);
-        assertThat(report.expectations().get(0).measured()).endsWith("DNS answers 6 s (TTL 30 s)");
+        assertThat(report.expectations().get(0).measured()).endsWith("DNS 36 s (answers 6 s, TTL 30 s)");
         assertThat(report.verdict()).isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
+    void theTtlOfEachPolicyCountsInTheTimesToMoveAndToReturn() {
+        node.dns = List.of(
+                new DnsChange("www.test", "all", 10, 40L, 10_040L, List.of("a"), List.of("b")),
+                new DnsChange("api.test", "all", 1, 4_000L, 14_000L, List.of("a"), List.of("b")));
+        Map.of(5, Verdict.FAILED, 10, Verdict.FAILED, 11, Verdict.PASSED).forEach((seconds, verdict) -> {
+            Duration limit = Duration.ofSeconds(seconds);
+            Drill drill = SimulatedNode.drill("dns", new DrillPlan.Expect(null, limit, limit, null));
+            assertThat(SimulatedNode.report(drill, EXPIRED, Map.of(), node).expectations())
+                    .as("within %s", limit)
+                    .extracting(Expectation::verdict)
+                    .containsExactly(verdict, verdict);
+        });
+    }
+
+    @Test
+    void aCopyMadeDuringTheReturnSaysWhereToFindItsTime() {
+        Totals totals = new Totals(List.of(new Totals.Part(node.recording(), 0)));
+        DrillReport report = new ReportBuilder(DRILL, EXPIRED, totals).build(Map.of(), null, true, true);
+        assertThat(ReportPage.of(report)).contains("millrace drill report").doesNotContain("will be added");
     }
 
     @Test
