@@ -48,6 +48,13 @@ final class Joining {
     private Phase phase = Phase.NEW;
     private String reason = "waits for the cluster";
     private boolean started;
+
+    /** Whether the reason is that no peer was there. */
+    private boolean withoutPeers;
+
+    /** Whether the reason is that time was over before the sessions had come. */
+    private boolean mayLackSessions;
+
     private long startedAtNanos;
 
     Joining(Settings settings, Store store, Random random) {
@@ -77,6 +84,7 @@ final class Joining {
         }
         if (others.isEmpty()) {
             ready("alone in the cluster");
+            withoutPeers = true;
             return;
         }
         donors.addAll(others);
@@ -94,16 +102,20 @@ final class Joining {
             startedAtNanos = nowNanos;
         }
         if (phase == Phase.READY) {
+            updateReason(peers, comparison);
             return;
         }
         if (phase == Phase.NEW) {
             if (nowNanos - startedAtNanos >= withinNanos) {
                 ready("time is over, and no cluster was joined yet");
+                withoutPeers = true;
             }
         } else if (peers.isEmpty()) {
             ready("all others have gone");
+            withoutPeers = true;
         } else if (nowNanos - startedAtNanos >= withinNanos) {
             ready("time is over; may lack sessions");
+            mayLackSessions = true;
         } else if (phase == Phase.PULLING) {
             donors.removeIf(donor -> !peers.contains(donor) || donor.puller().idle());
             if (donors.isEmpty()) {
@@ -112,6 +124,17 @@ final class Joining {
             }
         } else if (comparison.mayStart(nowNanos)) {
             compare(peers, comparison, nowNanos);
+        }
+    }
+
+    /** The reason is shown beside the present members, so it must not outlive what it reports. */
+    private void updateReason(Collection<Peer> peers, Comparison comparison) {
+        if (withoutPeers && !peers.isEmpty()) {
+            withoutPeers = false;
+            reason = "started without peers and met them later";
+        } else if (mayLackSessions && comparison.state() == Comparison.State.DONE && comparison.whole()) {
+            mayLackSessions = false;
+            reason = "time is over; caught up later";
         }
     }
 

@@ -284,6 +284,9 @@ class ReplicaTest {
         cluster.turns(1);
         assertThat(a.replica.state().ready()).isTrue();
         assertThat(a.replica.state().reason()).isEqualTo("alone in the cluster");
+        cluster.meet();
+        cluster.turns(1);
+        assertThat(a.replica.state().reason()).isEqualTo("started without peers and met them later");
     }
 
     @Test
@@ -479,6 +482,7 @@ class ReplicaTest {
         for (DirectCluster.Node node : List.of(a, b, late)) {
             assertThat(node.endpoint(7, cluster.nowNanos)).isEqualTo(98);
         }
+        assertThat(late.replica.state().reason()).isEqualTo("time is over; caught up later");
     }
 
     @Test
