@@ -21,7 +21,11 @@ class GtmManualTest {
                 .results()
                 .map(snippet -> snippet.group(1))
                 .collect(Collectors.joining());
-        assertThat(ConfigReaderTest.valid(file).gtm().traffic().pools())
+        Config config = ConfigReaderTest.valid(file);
+        assertThat(config.cluster().peers())
+                .as("the name servers vote as a cluster")
+                .hasSameSizeAs(config.gtm().server().domains().get(0).nameServers());
+        assertThat(config.gtm().traffic().pools())
                 .extracting(AddressPool::name)
                 .containsExactly("singapore", "hangzhou");
     }
