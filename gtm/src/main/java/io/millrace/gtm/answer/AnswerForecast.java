@@ -4,7 +4,6 @@ import io.millrace.gtm.model.PoolRole;
 import io.millrace.gtm.zone.ServiceQuery;
 import io.millrace.healthcheck.Health;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,8 +27,8 @@ public final class AnswerForecast {
         return new PolicyStatus(
                 policy.id(),
                 policy.policy(),
-                group(policy, PoolRole.DEFAULT, change),
-                group(policy, PoolRole.BACKUP, change),
+                policy.group(PoolRole.DEFAULT).with(change),
+                policy.group(PoolRole.BACKUP).with(change),
                 policy.pin(),
                 policy.reason() == PolicyStatus.Reason.HELD);
     }
@@ -40,8 +39,8 @@ public final class AnswerForecast {
         return new PolicyStatus(
                 policy.id(),
                 policy.policy(),
-                group(policy, PoolRole.DEFAULT, change),
-                group(policy, PoolRole.BACKUP, change),
+                policy.group(PoolRole.DEFAULT).with(change),
+                policy.group(PoolRole.BACKUP).with(change),
                 null,
                 false);
     }
@@ -52,12 +51,7 @@ public final class AnswerForecast {
      */
     public static Map<String, Double> shares(PolicyStatus policy) {
         AnswerSet ipv4 = policy.answers(ServiceQuery.Type.A);
-        AnswerSet answers = ipv4.isEmpty() ? policy.answers(ServiceQuery.Type.AAAA) : ipv4;
-        Map<String, Double> shares = new LinkedHashMap<>();
-        for (int i = 0; i < answers.members().size(); i++) {
-            shares.merge(answers.members().get(i).pool().name(), answers.share(i), Double::sum);
-        }
-        return shares;
+        return (ipv4.isEmpty() ? policy.answers(ServiceQuery.Type.AAAA) : ipv4).poolShares();
     }
 
     /** The answered pools that are in {@code lostPools} or have no working address, in either address family. */
@@ -75,10 +69,6 @@ public final class AnswerForecast {
 
     private static boolean works(AddressPoolStatus pool) {
         return pool.addresses().stream().anyMatch(address -> address.state().compareTo(AddressStatus.State.DOWN) < 0);
-    }
-
-    private static PoolGroup group(PolicyStatus policy, PoolRole role, UnaryOperator<AddressPoolStatus> change) {
-        return new PoolGroup(policy.pools(role).stream().map(change).toList());
     }
 
     private static AddressPoolStatus down(AddressPoolStatus pool) {

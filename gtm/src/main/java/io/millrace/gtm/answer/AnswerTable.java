@@ -68,7 +68,7 @@ public final class AnswerTable {
             groups[i] = previous != null && !containsAny(changed, members)
                     ? previous.groups[i]
                     : new PoolGroup(
-                            Arrays.stream(members).mapToObj(pool -> pools[pool]).toList());
+                            Arrays.stream(members).mapToObj(pool -> pools[pool]).toList(), catalog.weights(i));
         }
         policies = new PolicyStatus[catalog.policies().size()];
         for (int i = 0; i < policies.length; i++) {

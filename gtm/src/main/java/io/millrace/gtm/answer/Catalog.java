@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +34,17 @@ public final class Catalog {
 
     record IndexedPolicy(PolicyId id, AccessPolicy policy, int defaultGroup, int backupGroup) {}
 
+    /** A list of pools as a policy has it. */
+    private record PoolList(List<String> names, List<Integer> weights) {}
+
     private final TrafficConfig config;
     private final Map<String, Integer> poolIndexes = new HashMap<>();
     private final Map<String, IndexedService> services = new LinkedHashMap<>();
     private final List<IndexedPolicy> policies = new ArrayList<>();
-    /** The distinct pool lists of all policies, as pool indexes. */
+    /** The distinct pool lists of all policies, as pool indexes. Pools of weight 0 are left out. */
     private final List<int[]> groups = new ArrayList<>();
+    /** For each of the groups, the weights of its pools; empty if it has none. */
+    private final List<List<Integer>> groupWeights = new ArrayList<>();
 
     private final Set<Geo> geoSources = new HashSet<>();
 
@@ -50,7 +56,7 @@ public final class Catalog {
                 throw new IllegalArgumentException("duplicate address pool " + pool.name());
             }
         }
-        Map<List<String>, Integer> groupIndexes = new HashMap<>();
+        Map<PoolList, Integer> groupIndexes = new HashMap<>();
         for (GtmService service : config.services()) {
             IndexedService indexed = new IndexedService(service, new SourceMap(service), policies.size());
             if (services.put(service.name(), indexed) != null) {
@@ -60,8 +66,10 @@ public final class Catalog {
                 policies.add(new IndexedPolicy(
                         new PolicyId(service.name(), policy.name()),
                         policy,
-                        groupIndexes.computeIfAbsent(policy.defaultPools(), this::addGroup),
-                        groupIndexes.computeIfAbsent(policy.backupPools(), this::addGroup)));
+                        groupIndexes.computeIfAbsent(
+                                new PoolList(policy.defaultPools(), policy.defaultWeights()), this::addGroup),
+                        groupIndexes.computeIfAbsent(
+                                new PoolList(policy.backupPools(), policy.backupWeights()), this::addGroup)));
                 for (QuerySource source : policy.sources()) {
                     if (source instanceof Geo geo) {
                         geoSources.add(geo);
@@ -71,7 +79,8 @@ public final class Catalog {
         }
     }
 
-    private int addGroup(List<String> names) {
+    private int addGroup(PoolList list) {
+        List<String> names = list.names();
         int[] group = new int[names.size()];
         for (int i = 0; i < group.length; i++) {
             group[i] = poolIndex(names.get(i));
@@ -83,7 +92,12 @@ public final class Catalog {
                 throw new IllegalArgumentException("pools " + names + " mix host names and IP addresses");
             }
         }
-        groups.add(group);
+        List<Integer> weights = list.weights();
+        groups.add(IntStream.range(0, group.length)
+                .filter(i -> weights.isEmpty() || weights.get(i) > 0)
+                .map(i -> group[i])
+                .toArray());
+        groupWeights.add(weights.stream().filter(weight -> weight > 0).toList());
         return groups.size() - 1;
     }
 
@@ -116,5 +130,9 @@ public final class Catalog {
 
     List<int[]> groups() {
         return groups;
+    }
+
+    List<Integer> weights(int group) {
+        return groupWeights.get(group);
     }
 }

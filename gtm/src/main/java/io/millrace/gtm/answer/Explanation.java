@@ -12,6 +12,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,12 @@ public record Explanation(
                                 || address.verdict().health() == Health.UNKNOWN)
                         .forEach(address -> steps.add(address.describe()));
             }
+            List<Integer> weights = policy.policy().weights(role);
+            for (int i = 0; i < weights.size(); i++) {
+                if (weights.get(i) == 0) {
+                    steps.add(role + " pool " + policy.policy().pools(role).get(i) + " is not used: weight 0");
+                }
+            }
         }
         steps.add("the " + policy.role() + " pools are active: " + policy.describe());
         steps.add(selection());
@@ -100,6 +107,12 @@ public record Explanation(
                     ? "as a last resort, "
                     : "the active pools have no available " + family + ", so the other pools are used: ";
         }
+        if (candidates.drawsPool()) {
+            return prefix + "each answer comes from one pool, chosen by weight: "
+                    + candidates.poolShares().entrySet().stream()
+                            .map(share -> share.getKey() + " " + percent(share.getValue()))
+                            .collect(Collectors.joining(", "));
+        }
         int count = candidates.members().size();
         if (count == 1) {
             return prefix + "the answer is " + (candidates.isCname() ? "a CNAME to " : "") + answers.get(0);
@@ -112,5 +125,9 @@ public record Explanation(
                 .count();
         String how = weighted == 0 ? "rotated" : weighted == count ? "chosen by weight" : "the first chosen by weight";
         return prefix + "the answer holds " + answers.size() + " of " + count + " addresses, " + how;
+    }
+
+    private static String percent(double share) {
+        return String.format(Locale.ROOT, "%.1f%%", 100 * share).replace(".0%", "%");
     }
 }

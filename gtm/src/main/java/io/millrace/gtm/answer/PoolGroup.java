@@ -7,12 +7,14 @@ import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /** The state of a list of pools. All policies that have the same default or backup pools share one instance. */
 @NullMarked
 final class PoolGroup {
     private final List<AddressPoolStatus> pools;
+    private final List<Integer> weights;
     private final boolean available;
     private final Family ipv4;
     private final Family ipv6;
@@ -27,8 +29,10 @@ final class PoolGroup {
         static final Family ABSENT = new Family(AnswerSet.EMPTY, false);
     }
 
-    PoolGroup(List<AddressPoolStatus> pools) {
+    /** {@code weights} has a positive one for each pool, or is empty. */
+    PoolGroup(List<AddressPoolStatus> pools, List<Integer> weights) {
         this.pools = pools;
+        this.weights = weights;
         available = pools.stream().anyMatch(AddressPoolStatus::available);
         ipv4 = select(address -> !(address.ip() instanceof Inet6Address));
         ipv6 = ipv4.best().isCname() ? ipv4 : select(address -> address.ip() instanceof Inet6Address);
@@ -50,7 +54,32 @@ final class PoolGroup {
                 }
             }
         }
-        return best.isEmpty() ? Family.ABSENT : new Family(new AnswerSet(best), bestRank == 0);
+        return best.isEmpty() ? Family.ABSENT : new Family(answers(best), bestRank == 0);
+    }
+
+    /** The pools that have members share the answers by their weights. */
+    private AnswerSet answers(List<Member> members) {
+        if (weights.isEmpty()) {
+            return new AnswerSet(members);
+        }
+        List<AnswerSet> parts = new ArrayList<>();
+        List<Integer> partWeights = new ArrayList<>();
+        for (int i = 0; i < pools.size(); i++) {
+            String name = pools.get(i).name();
+            List<Member> own = members.stream()
+                    .filter(member -> member.pool().name().equals(name))
+                    .toList();
+            if (!own.isEmpty()) {
+                parts.add(new AnswerSet(own));
+                partWeights.add(weights.get(i));
+            }
+        }
+        return new AnswerSet(parts, partWeights);
+    }
+
+    /** The same list, with each pool in another state. */
+    PoolGroup with(UnaryOperator<AddressPoolStatus> change) {
+        return new PoolGroup(pools.stream().map(change).toList(), weights);
     }
 
     private static int rank(State state, boolean poolAvailable) {

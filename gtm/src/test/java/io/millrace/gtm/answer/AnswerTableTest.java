@@ -9,6 +9,7 @@ import static io.millrace.gtm.testing.TrafficSamples.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.gtm.model.AccessPolicy;
 import io.millrace.gtm.model.AddressId;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.OverrideTarget;
@@ -25,6 +26,7 @@ import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +44,9 @@ final class AnswerTableTest {
     private static final String A2 = "192.0.2.2";
     private static final String A6 = "2001:db8::a";
     private static final String B1 = "198.51.100.1";
+    private static final String B2 = "198.51.100.2";
+    private static final String C1 = "198.51.100.3";
+    private static final String Z1 = "198.51.100.26";
     private static final String B6 = "2001:db8::b";
     private static final InetAddress CLIENT = ip("203.0.113.9");
 
@@ -144,6 +149,81 @@ final class AnswerTableTest {
         assertThat(answer(ServiceQuery.Type.A)).hasSize(4).contains(A1, A2, B1).doesNotHaveDuplicates();
         down(A1, A2, "192.0.2.8");
         assertThat(answer(ServiceQuery.Type.A)).containsExactly("192.0.2.9", B1);
+    }
+
+    /** The default pools are a, b and c, and the backup is z. */
+    private void useWeights(int a, int b, int c) {
+        config = config(
+                List.of(pool("a", A1 + "*1", A2 + "*1"), pool("b", B1, B2), pool("c", C1), pool("z", Z1)),
+                List.of(),
+                new AccessPolicy(
+                        "anyone",
+                        List.of(),
+                        List.of("a", "b", "c"),
+                        List.of("z"),
+                        Duration.ZERO,
+                        false,
+                        List.of(a, b, c),
+                        List.of()));
+    }
+
+    @Test
+    void drawsOnePoolByWeightAndAnswersAsThatPoolDoes() {
+        useWeights(50, 40, 10);
+        AnswerTable table = table();
+        Map<List<String>, Long> counts = Stream.generate(() -> answer(table, ServiceQuery.Type.A))
+                .limit(2000)
+                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+        Map<List<String>, Long> expected = Map.of(
+                List.of(A1), 500L, List.of(A2), 500L, List.of(B1, B2), 400L, List.of(B2, B1), 400L, List.of(C1), 200L);
+        assertThat(counts).containsOnlyKeys(expected.keySet());
+        expected.forEach((answer, count) -> assertThat(counts.get(answer)).isBetween(count - 60, count + 60));
+    }
+
+    @Test
+    void theAvailablePoolsShareTheWeightOfOneThatFailed() {
+        useWeights(50, 40, 10);
+        down(A1);
+        assertThat(AnswerForecast.shares(table().policies().get(0))).isEqualTo(Map.of("a", 0.5, "b", 0.4, "c", 0.1));
+        down(A1, A2);
+        assertThat(firstAddresses(200)).containsOnlyKeys(B1, B2, C1);
+        assertThat(table().explain(SERVICE, ServiceQuery.Type.A, CLIENT, 0).reasons())
+                .endsWith("each answer comes from one pool, chosen by weight: b 80%, c 20%");
+        down(A1, A2, B1, B2, C1);
+        assertThat(answer(ServiceQuery.Type.A)).containsExactly(Z1);
+        down(A1, A2, B1, B2, C1, Z1);
+        assertThat(firstAddresses(200)).containsOnlyKeys(A1, A2, B1, B2, C1);
+    }
+
+    @Test
+    void aPoolOfWeightZeroIsNeverAnsweredAndPreventsNoFailover() {
+        useWeights(0, 0, 1);
+        assertThat(firstAddresses(50)).containsOnlyKeys(C1);
+        down(C1);
+        assertThat(answer(ServiceQuery.Type.A)).containsExactly(Z1);
+        assertThat(table().explain(SERVICE, ServiceQuery.Type.A, CLIENT, 0).reasons())
+                .contains("default pool a is not used: weight 0");
+        down(C1, Z1);
+        assertThat(firstAddresses(50)).containsOnlyKeys(C1);
+    }
+
+    @Test
+    void backupPoolsOfHostNamesTakeWeightsToo() {
+        config = config(
+                List.of(pool("a", A1), pool("b", "one.cdn.test"), pool("c", "two.cdn.test")),
+                List.of(),
+                new AccessPolicy(
+                        "anyone",
+                        List.of(),
+                        List.of("a"),
+                        List.of("b", "c"),
+                        Duration.ZERO,
+                        false,
+                        List.of(),
+                        List.of(9, 1)));
+        down(A1);
+        assertThat(firstAddresses(1000).get("two.cdn.test")).isBetween(70L, 130L);
+        assertThat(answer(ServiceQuery.Type.OTHER)).hasSize(1);
     }
 
     @Test
@@ -298,7 +378,16 @@ final class AnswerTableTest {
                 List.of(pool("a", A1, A2), pool("b", B1 + "*2", A1 + "*1")),
                 List.of(),
                 policy("10.0.0.0/8 country:CN asn:1", "a", "b"),
-                policy("", "b", "a"));
+                policy("64.0.0.0/2", "b", "a"),
+                new AccessPolicy(
+                        "anyone",
+                        List.of(),
+                        List.of("a", "b"),
+                        List.of(),
+                        Duration.ZERO,
+                        false,
+                        List.of(7, 3),
+                        List.of()));
         AnswerTable table = table();
         Catalog.IndexedService service = table.catalog().service(SERVICE);
         ServiceQuery query = new ServiceQuery();

@@ -3,6 +3,7 @@ package io.millrace.proxy.capacity;
 import io.millrace.gtm.answer.AnswerForecast;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.gtm.answer.PolicyStatus;
+import io.millrace.gtm.model.AccessPolicy;
 import io.millrace.gtm.model.GtmService;
 import io.millrace.proxy.capacity.Prediction.AnswerShare;
 import io.millrace.proxy.capacity.Prediction.Destination;
@@ -101,12 +102,17 @@ final class DnsForecast {
 
     private static List<Policy> policies(AnswerTable table) {
         List<Policy> policies = new ArrayList<>();
-        // Policies with the same pools answer alike in normal operation.
-        Map<List<List<String>>, Map<String, Double>> normalByPools = new HashMap<>();
+        // Policies with the same pools and weights answer alike in normal operation.
+        Map<List<List<?>>, Map<String, Double>> normalByPools = new HashMap<>();
         for (GtmService service : table.catalog().config().services()) {
             for (PolicyStatus status : table.policies(service.name())) {
+                AccessPolicy policy = status.policy();
                 Map<String, Double> normal = normalByPools.computeIfAbsent(
-                        List.of(status.policy().defaultPools(), status.policy().backupPools()),
+                        List.of(
+                                policy.defaultPools(),
+                                policy.defaultWeights(),
+                                policy.backupPools(),
+                                policy.backupWeights()),
                         pools -> AnswerForecast.shares(AnswerForecast.normal(status)));
                 policies.add(new Policy(status, service.ttlSeconds(), normal, AnswerForecast.shares(status)));
             }

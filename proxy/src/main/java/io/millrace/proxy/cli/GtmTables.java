@@ -59,7 +59,7 @@ final class GtmTables {
                         name,
                         policy.path("name").asText(),
                         sources == 0 ? "anyone" : first(policy.path("from"), sources),
-                        active + ": " + Words.list(policy.path(active + "Pools")),
+                        active + ": " + poolList(policy, active),
                         first(policy.path("answers"), policy.path("answerCount").asInt()),
                         state(policy));
             }
@@ -70,6 +70,16 @@ final class GtmTables {
             }
         }
         return table.lines();
+    }
+
+    private static String poolList(JsonNode policy, String role) {
+        JsonNode pools = policy.path(role + "Pools");
+        JsonNode weights = policy.path(role + "Weights");
+        List<String> weighted = new ArrayList<>();
+        for (int i = 0; i < weights.size(); i++) {
+            weighted.add(pools.path(i).asText() + " (weight " + weights.path(i).asInt() + ")");
+        }
+        return weighted.isEmpty() ? Words.list(pools) : String.join(", ", weighted);
     }
 
     private static Tone tone(JsonNode policy) {

@@ -66,7 +66,7 @@ final class AddressPoolSpec {
             CapacitySpec.DEMAND));
 
     /** What policies need to know of a pool, even of one that has a problem. */
-    record Declared(String name, int line, boolean hostNames) {}
+    record Declared(String name, int line, boolean hostNames, boolean ipv4, boolean ipv6) {}
 
     private final Values gtm;
     private final Reading reading;
@@ -121,7 +121,7 @@ final class AddressPoolSpec {
         List<Located<Values>> addresses = CrossChecks.present(pool.items(ADDRESSES));
         List<Located<String>> texts = CrossChecks.said(addresses, ADDRESS);
         CrossChecks.refuseRepeated("address", texts, Function.identity(), reading);
-        declare(pool.located(NAME), checkKinds(texts));
+        declare(pool.located(NAME), checkKinds(texts), texts);
         checkHealthCheck(pool, addresses, texts);
         if (addressCount <= MAX_ADDRESSES && addressCount + addresses.size() > MAX_ADDRESSES) {
             reading.refuse(item.spot(), "too many addresses in all pools (expected: at most " + MAX_ADDRESSES + ")");
@@ -142,10 +142,14 @@ final class AddressPoolSpec {
         }
     }
 
-    private void declare(@Nullable Located<String> name, boolean hostNames) {
+    private void declare(@Nullable Located<String> name, boolean hostNames, List<Located<String>> addresses) {
         if (name != null && name.value() != null) {
+            long ipv6 = addresses.stream()
+                    .filter(text -> text.value().contains(":"))
+                    .count();
             Declared first = declared.putIfAbsent(
-                    name.value(), new Declared(name.value(), name.spot().line(), hostNames));
+                    name.value(),
+                    new Declared(name.value(), name.spot().line(), hostNames, ipv6 < addresses.size(), ipv6 > 0));
             if (first != null) {
                 reading.refuse(
                         name.spot(),

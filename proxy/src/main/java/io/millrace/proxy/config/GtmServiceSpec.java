@@ -7,6 +7,7 @@ import io.millrace.gtm.model.QuerySource;
 import io.millrace.gtm.model.QuerySource.Geo;
 import io.millrace.gtm.source.Continents;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +26,14 @@ final class GtmServiceSpec {
     static final int MAX_SOURCES = 500_000;
 
     private static final int MAX_POOLS_IN_LIST = 32;
-    private static final ListType<String> POOL_NAMES =
-            ListType.of("address pools", poolReference(), 1, MAX_POOLS_IN_LIST);
+    private static final Key<String> POOL = Key.required("pool", poolReference(), "Name of the address pool");
+    private static final Key<Integer> WEIGHT = Key.optional(
+            "weight",
+            Scalars.whole(0, AccessPolicy.MAX_WEIGHT),
+            "none",
+            "Relative share of the answers, for all pools of the list or for none; 0 takes the pool out of the list");
+    private static final ListType<Values> POOL_LIST = ListType.of(
+            "address pools", new ShortForm<>(new Section(List.of(POOL, WEIGHT)), POOL), 1, MAX_POOLS_IN_LIST);
 
     private static final Key<String> POLICY_NAME = Key.optional(
             "name",
@@ -40,11 +47,11 @@ final class GtmServiceSpec {
             "anyone",
             "CIDR blocks, network names, asn:N, country:XX or continent:XX. The longest prefix wins, then AS number, country and"
                     + " continent");
-    private static final Key<List<Located<String>>> DEFAULT =
-            Key.required("default", POOL_NAMES, "Pools to answer with; those that are available are used together");
-    private static final Key<List<Located<String>>> BACKUP = Key.optional(
+    private static final Key<List<Located<Values>>> DEFAULT = Key.required(
+            "default", POOL_LIST, "Pools to answer with; those that are available are used together, or by weight");
+    private static final Key<List<Located<Values>>> BACKUP = Key.optional(
             "backup",
-            ListType.of(POOL_NAMES.itemName(), POOL_NAMES.item(), 0, MAX_POOLS_IN_LIST),
+            ListType.of(POOL_LIST.itemName(), POOL_LIST.item(), 0, MAX_POOLS_IN_LIST),
             "none",
             "Pools to answer with while no default pool is available");
     private static final Section POLICY = new Section(List.of(
@@ -152,6 +159,8 @@ final class GtmServiceSpec {
             List<QuerySource> sources = sources(item);
             List<String> defaults = poolList(policy.items(DEFAULT));
             List<String> backups = poolList(policy.items(BACKUP));
+            List<Integer> defaultWeights = weights(policy.items(DEFAULT));
+            List<Integer> backupWeights = weights(policy.items(BACKUP));
             count(item.spot(), sources.size());
             if (!reading.clean()) {
                 return;
@@ -167,7 +176,9 @@ final class GtmServiceSpec {
                     defaults,
                     backups,
                     GtmDefaults.HOLD_DOWN.in(policy, service, gtm),
-                    GtmDefaults.FAILBACK.in(policy, service, gtm) == GtmDefaults.FailbackMode.MANUAL));
+                    GtmDefaults.FAILBACK.in(policy, service, gtm) == GtmDefaults.FailbackMode.MANUAL,
+                    defaultWeights,
+                    backupWeights));
         }
 
         /** The first source as it is written, so that the name stays when a network's blocks change. */
@@ -215,11 +226,11 @@ final class GtmServiceSpec {
             }
         }
 
-        private List<String> poolList(List<Located<String>> items) {
+        private List<String> poolList(List<Located<Values>> items) {
             List<String> list = new ArrayList<>(items.size());
             AddressPoolSpec.Declared first = null;
-            for (Located<String> item : items) {
-                AddressPoolSpec.Declared pool = item.value() == null ? null : find(item);
+            for (Located<String> item : CrossChecks.said(CrossChecks.present(items), POOL)) {
+                AddressPoolSpec.Declared pool = find(item);
                 if (pool == null) {
                     continue;
                 }
@@ -242,6 +253,45 @@ final class GtmServiceSpec {
                 list.add(pool.name());
             }
             return poolLists.computeIfAbsent(list, List::copyOf);
+        }
+    }
+
+    /** Empty for a list without weights. */
+    private List<Integer> weights(List<Located<Values>> items) {
+        List<Located<Values>> entries = CrossChecks.present(items);
+        if (entries.stream().noneMatch(entry -> entry.value().says(WEIGHT))) {
+            return List.of();
+        }
+        for (Located<Values> entry : entries) {
+            if (!entry.value().says(WEIGHT)) {
+                reading.refuse(entry.spot(), "no weight (expected: a weight for all pools of this list, or for none)");
+            }
+        }
+        List<Integer> weights =
+                CrossChecks.said(entries, WEIGHT).stream().map(Located::value).toList();
+        if (weights.size() == items.size() && Collections.max(weights) == 0) {
+            reading.refuse(
+                    entries.get(0).spot(), "all weights are 0 (expected: at least one pool with a weight above 0)");
+        } else if (reading.clean()) {
+            warnOfUnlikeFamilies(entries.stream()
+                    .filter(entry -> entry.value().of(WEIGHT) > 0)
+                    .toList());
+        }
+        return weights;
+    }
+
+    /** A and AAAA answers are drawn separately, each among the pools that have such addresses. */
+    private void warnOfUnlikeFamilies(List<Located<Values>> entries) {
+        AddressPoolSpec.Declared first = find(entries.get(0).value().located(POOL));
+        for (Located<Values> entry : entries) {
+            AddressPoolSpec.Declared pool = find(entry.value().located(POOL));
+            if (first != null && pool != null && (pool.ipv4() != first.ipv4() || pool.ipv6() != first.ipv6())) {
+                reading.warn(
+                        entry.spot(),
+                        "pools " + first.name() + " and " + pool.name() + " have different address families, so some"
+                                + " clients will not follow the weights (expected: IPv4, IPv6 or both in all of them)");
+                return;
+            }
         }
     }
 

@@ -46,7 +46,7 @@ public final class AdminNode implements AutoCloseable {
         Files.writeString(file, text.startsWith("node:") ? text : node + text);
     }
 
-    Node node() {
+    public Node node() {
         return node;
     }
 
@@ -55,7 +55,7 @@ public final class AdminNode implements AutoCloseable {
     }
 
     /** What the file says from now on; nobody is told. */
-    void edit(String text) throws IOException {
+    public void edit(String text) throws IOException {
         write(file, text);
     }
 

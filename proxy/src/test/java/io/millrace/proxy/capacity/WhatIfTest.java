@@ -210,6 +210,37 @@ class WhatIfTest {
     }
 
     @Test
+    void predictionsFollowTheWeightsOfEachPolicy() {
+        String weights = "default: [ { pool: east, weight: %d }, { pool: west, weight: %d } ]";
+        WhatIf whatIf = dns(
+                ", demand: 800, capacity: 2000",
+                ", demand: 200, capacity: 900",
+                "{ from: 10.0.0.0/8, " + weights.formatted(9, 1) + " }, { " + weights.formatted(70, 30) + " }",
+                Conditions.NONE);
+        Prediction prediction = whatIf.without(List.of(EAST));
+
+        assertThat(prediction.policies())
+                .extracting(policy -> policy.addressPools().get(1))
+                .containsExactly(
+                        new Prediction.AnswerShare("west", false, 0.1, 1),
+                        new Prediction.AnswerShare("west", false, 0.3, 1));
+        assertThat(findings(prediction))
+                .singleElement()
+                .asString()
+                .contains("address pool west", "1000 requests/s", "up from 200");
+        assertThat(CapacityCheck.of(whatIf, true, 1).carried()).isEqualTo(Carried.NO);
+    }
+
+    @Test
+    void aPoolOfWeightZeroTakesNoLoad() {
+        String policy = "{ default: [ { pool: east, weight: 1 }, { pool: west, weight: 0 } ] }";
+        assertThat(findings(dns("", "", policy, Conditions.NONE).without(List.of(EAST))))
+                .singleElement()
+                .asString()
+                .contains("would be left with nothing");
+    }
+
+    @Test
     void aPolicyWithoutBackupIsLeftWithNothing() {
         assertThat(findings(dns("", "", "{ default: east }", Conditions.NONE).without(List.of(EAST))))
                 .singleElement()

@@ -53,6 +53,23 @@ class GtmCtlIT {
     }
 
     @Test
+    void aReloadMovesTrafficByWeight() throws Exception {
+        String weighted = "admin: { bind: 127.0.0.1:0 }\n"
+                + GtmSetup.twoRegions()
+                        .replace(
+                                "[ east ], backup: [ west ]",
+                                "[ { pool: east, weight: %d }, { pool: west, weight: %d } ]");
+        node.edit(weighted.formatted(70, 30));
+        ctl(0, "reload");
+        assertThat(ctl(0, "gtm services")).contains("default: east (weight 70), west (weight 30)");
+        assertThat(ctl(0, "explain " + WWW + " --from 192.0.2.99")).contains("by weight: east 70%, west 30%");
+
+        node.edit(weighted.formatted(0, 100));
+        ctl(0, "reload");
+        assertThat(GtmSetup.client(node.node()).resolve(WWW)).containsExactly(GtmSetup.WEST);
+    }
+
+    @Test
     void pinsAPolicy() {
         assertThat(ctl(2, "gtm pin " + WWW + " auto")).contains("default or backup");
         assertThat(ctl(0, "gtm pin " + WWW + " backup --policy anyone"))

@@ -169,6 +169,10 @@ final class GtmConfigTest {
             { backup: east }                                    | missing key "default"
             { default: [ east, cdn ] }                          | mix host names and IP addresses
             { default: [ east, east ] }                         | duplicate pool "east"
+            { default: [ { pool: esat, weight: 1 } ] }          | unknown address pool "esat"
+            { default: [ { weight: 1 } ] }                      | missing key "pool"
+            { default: [ { pool: east, weight: 0 } ] }          | all weights are 0
+            { default: [ { pool: east, weight: 1001 } ] }       | 0..1000
             { default: east }, { default: cdn }                 | duplicate source "anyone"
             { from: [ 10.0.0.1, 10.0.0.1/32 ], default: east }  | duplicate source "10.0.0.1/32"
             { from: [ anyone, 10.0.0.0/8 ], default: east }     | anyone beside other sources
@@ -187,6 +191,29 @@ final class GtmConfigTest {
                 .singleElement()
                 .asString()
                 .contains(problem);
+    }
+
+    @Test
+    void readsWeightsBetweenPools() {
+        String yaml = file(
+                "addresses: 192.0.2.1 }, { name: west, addresses: 192.0.2.2",
+                "{ default: [ { pool: east, weight: 70 }, { pool: west, weight: 30 } ], backup: { pool: cdn } }");
+        AccessPolicy policy = traffic(yaml).services().get(0).policies().get(0);
+        assertThat(policy.defaultPools()).containsExactly("east", "west");
+        assertThat(policy.defaultWeights()).containsExactly(70, 30);
+        assertThat(policy.backupPools()).containsExactly("cdn");
+        assertThat(policy.backupWeights()).isEmpty();
+        assertThat(valid(yaml).warnings()).isEmpty();
+
+        assertThat(invalid(yaml.replace("{ pool: west, weight: 30 }", "west")))
+                .singleElement()
+                .asString()
+                .contains("default[1]: no weight");
+        assertThat(valid(yaml.replace("192.0.2.2", "[ 192.0.2.2, \"2001:db8::2\" ]"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("different address families");
     }
 
     @Test

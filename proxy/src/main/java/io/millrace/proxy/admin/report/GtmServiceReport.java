@@ -35,6 +35,12 @@ public record GtmServiceReport(
             List<String> defaultPools,
             List<String> backupPools,
 
+            @JsonPropertyDescription("One for each default pool; empty without weights")
+            List<Integer> defaultWeights,
+
+            @JsonPropertyDescription("One for each backup pool; empty without weights")
+            List<Integer> backupWeights,
+
             @JsonPropertyDescription("Which pools are answered")
             PoolRole active,
 
@@ -72,6 +78,8 @@ public record GtmServiceReport(
                     config.sources().size(),
                     config.defaultPools(),
                     config.backupPools(),
+                    config.defaultWeights(),
+                    config.backupWeights(),
                     policy.role(),
                     policy.available(policy.role()),
                     policy.reason(),

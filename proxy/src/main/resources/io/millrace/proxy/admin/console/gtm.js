@@ -45,20 +45,26 @@ function some(names, total) {
   return total > NAMED ? `${shown} and ${count(total - NAMED)} more` : shown;
 }
 
+/** The default or backup pools of a policy, with their weights if they have any. */
+function poolList(policy, role) {
+  const weights = policy[`${role}Weights`];
+  return list(policy[`${role}Pools`].map((name, i) => (weights.length > 0 ? `${name} (weight ${weights[i]})` : name)));
+}
+
 function policyRow(service, policy) {
   const title = `policy ${policy.name} of ${service.name}`;
   const harm = policy.state === 'failover';
   const pin = (state, word) => ({word, title, path: pathOf({service: service.name}), body: {state, policy: policy.name}, expires: true, reason: '',
-    harm, about: `Its sources will be sent to ${list(policy[`${state}Pools`])}, ${harm ? 'although no default pool is available' : 'whatever the health checks report'}.`});
+    harm, about: `Its sources will be sent to ${poolList(policy, state)}, ${harm ? 'although no default pool is available' : 'whatever the health checks report'}.`});
   const failback = {word: 'Fail back', title, path: `${pathOf({service: service.name})}/failback`, body: {policy: policy.name},
-    reason: 'it has recovered', about: `Its sources return to ${list(policy.defaultPools)} now.`};
+    reason: 'it has recovered', about: `Its sources return to ${poolList(policy, 'default')} now.`};
   const left = policy.failbackInMillis === undefined ? '' : ` (${lasting(policy.failbackInMillis / 1000)} left)`;
-  const normal = policy.backupPools.length > 0 ? `backup: ${list(policy.backupPools)}` : 'no backup';
+  const normal = policy.backupPools.length > 0 ? `backup: ${poolList(policy, 'backup')}` : 'no backup';
   return {
     key: `policy ${service.name} ${policy.name}`,
     state: !policy.available ? 'bad' : policy.override ? 'hand' : {normal: 'good', held: 'rising'}[policy.state] ?? 'warn',
     name: policy.sourceCount === 0 ? 'anyone' : some(policy.from, policy.sourceCount),
-    cells: [`${list(policy[`${policy.active}Pools`])} (${policy.active})`, some(policy.answers, policy.answerCount),
+    cells: [`${poolList(policy, policy.active)} (${policy.active})`, some(policy.answers, policy.answerCount),
       policy.override ? `${setting(policy.override)} ${term(policy.override)}` : policy.state === 'normal' ? normal : policy.cause + left],
     steering: policy.override ? clearing(policy.override)
       : policy.state === 'held' ? failback
