@@ -55,6 +55,10 @@ final class Surface {
             released.stream()
                     .filter(fact -> !fact.startsWith(REQUIRES) && !current.contains(fact))
                     .forEach(fact -> breaks.add(subject + ": lost " + fact));
+            if (current.contains("object") && !released.contains("object")) {
+                // The members of a mapping that the release did not accept here bind none of its users.
+                return;
+            }
             current.stream()
                     .filter(fact -> fact.startsWith(REQUIRES) && !released.contains(fact))
                     .forEach(fact -> breaks.add(subject + ": now " + fact));

@@ -32,6 +32,14 @@ class SurfaceTest {
     }
 
     @Test
+    void onlyANewMappingMayRequireAKey() {
+        Surface current = Surface.parse("a\n  object\n  requires pool\n  string\n");
+        assertThat(current.breaksSince(Surface.parse("a\n  string\n"))).isEmpty();
+        assertThat(current.breaksSince(Surface.parse("a\n  object\n  string\n")))
+                .containsExactly("a: now requires pool");
+    }
+
+    @Test
     void removalsFail() {
         assertThat(Surface.parse("a\n").breaksSince(Surface.parse("a\n  x\nb\n")))
                 .containsExactly("a: lost x", "b: removed");
