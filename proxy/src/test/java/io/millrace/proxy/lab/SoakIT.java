@@ -32,7 +32,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("soak")
 @ExtendWith(CleanState.class)
-@ExpectedLog({"ENDPOINT_DOWN", "ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
+@ExpectedLog({
+    "ENDPOINT_DOWN",
+    "ENDPOINT_EJECTED",
+    "ZONE_MARKED",
+    "FAILOVER",
+    "PANIC_ENTERED",
+    "POOL_EMPTY",
+    "more transitions in the last second"
+})
 final class SoakIT {
     private static final int SECONDS = Integer.getInteger("millrace.soak.seconds", 60);
     private static final long SEED = Long.getLong("millrace.soak.seed", System.nanoTime());
