@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.loop.Transport;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -11,6 +12,7 @@ import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.ChildNode;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestTransport;
@@ -257,6 +259,7 @@ class TakeoverIT {
 
     /** A process that is killed has no last words: what counts is what it told while it lived, with new flows until the end. */
     @Test
+    @NotOn(value = Transport.IO_URING, because = "3,000 flows of 300 KiB each exceed the test's memory budget")
     void areKnownWhenTheirNodeWasKilled() throws Exception {
         int gamePort = freePort();
         InetSocketAddress game = new InetSocketAddress("127.0.0.1", gamePort);
