@@ -27,7 +27,8 @@ listeners:
       - name: assets
         match: { path: /assets/ }
         static: { root: site }                         # /assets/style.css is site/assets/style.css
-        response-headers: { set: { Cache-Control: "public, max-age=3600" } }
+        response-headers:
+          - { status: 200-399, set: { Cache-Control: "public, max-age=3600" } }   # not for a 404
       - name: app
         pool: app
         max-body: 10MiB

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.proxy.client.Client;
 import io.millrace.proxy.config.AccessConfig;
-import io.millrace.proxy.config.AuthConfig;
 import io.millrace.proxy.config.BodyLimitConfig;
 import io.millrace.proxy.config.ClientAddress;
 import io.millrace.proxy.config.CompressionConfig;
@@ -142,8 +141,8 @@ final class RouteExplanation {
     }
 
     private static boolean replaces(RouteConfig route, PolicyConfig ofListener) {
-        if (ofListener instanceof AuthConfig) {
-            return route.skipsListenerAuth();
+        if (route.skips(ofListener)) {
+            return true;
         }
         return REPLACED.contains(ofListener.getClass()) && route.policies().find(ofListener.getClass()) != null;
     }

@@ -71,7 +71,7 @@ final class DnsServerSpec {
                     new Section(
                             List.of(AccessLogSpec.TO, AccessLogSpec.QUEUE, AccessLogSpec.MAX_SIZE, AccessLogSpec.KEEP)),
                     AccessLogSpec.TO),
-            "no log",
+            "off",
             "One JSON line for each DNS response");
 
     private DnsServerSpec() {}

@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.healthcheck.probe.Probe.StatusRange;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * The header edits of a listener or route in one direction.
  *
  * @param key {@code request-headers} or {@code response-headers}
- * @param edits in the order in which they apply: remove, set, default, add
+ * @param edits in the order in which they apply: remove, set, default and add of each mapping in turn
  */
 @NullMarked
 public record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
@@ -26,13 +27,21 @@ public record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyC
         ADD
     }
 
-    /** One edit. The name of a removal may end in {@code *}, and its value is empty. */
-    public record Edit(Operation operation, String name, ValueTemplate value) {
+    /**
+     * One edit. The name of a removal may end in {@code *}, and its value is empty.
+     *
+     * @param statuses of the responses that it applies to; empty for all
+     */
+    public record Edit(Operation operation, String name, ValueTemplate value, List<StatusRange> statuses) {
 
         /** Without the value, which may be a credential. */
         @Override
         public String toString() {
-            return operation.name().toLowerCase(Locale.ROOT) + " " + name;
+            String condition = statuses.stream()
+                    .map(range -> range.first() + (range.first() == range.last() ? "" : "-" + range.last()))
+                    .collect(Collectors.joining(" or "));
+            return operation.name().toLowerCase(Locale.ROOT) + " " + name
+                    + (statuses.isEmpty() ? "" : " if status " + condition);
         }
     }
 

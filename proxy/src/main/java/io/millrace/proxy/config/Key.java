@@ -28,7 +28,12 @@ record Key<T>(String name, ValueType<T> type, boolean required, T defaultValue, 
 
     /** Whether this is a section whose default is none, which a file may also write as {@code off} or {@code none}. */
     boolean mayBeOff() {
-        return (type instanceof Section || type instanceof GtmSpec) && "none".equals(defaultText);
+        if (type instanceof ShortForm) {
+            // Its short form is a name, which may be "off" unless the default says otherwise.
+            return "off".equals(defaultText);
+        }
+        return (type instanceof Section || type instanceof GtmSpec || type instanceof SectionOrList)
+                && "none".equals(defaultText);
     }
 
     /** Whether this is a section that means the same when it is empty and when it is left out. */

@@ -17,15 +17,19 @@ final class PolicySpec {
     private static final List<Entry<?, PolicyConfig>> POLICIES = List.of(
             routeOnly(AccessSpec.OF_ROUTE, access -> new RouteAccessConfig(AccessSpec.buildOrNull(access)))
                     .checked(AccessSpec::check),
-            both(RateLimitSpec.KEY, RateLimitSpec::build).checked(RateLimitSpec::check),
+            both(RateLimitSpec.KEY, RateLimitSpec::build)
+                    .checked(RateLimitSpec::check)
+                    .offAs(PolicyOff.RATE_LIMIT),
             both(AuthSpec.KEY, AuthSpec::build).checked(AuthSpec::check),
             both(BodyLimitConfig.KEY, BodyLimitConfig::new),
             both(RewriteSpec.KEY, RewriteSpec::build).checked(RewriteSpec::check),
-            both(HeaderEditsSpec.REQUEST.key(), HeaderEditsSpec.REQUEST::build),
-            routeOnly(RouteTimeoutsConfig.KEY, RouteTimeoutsConfig::build),
+            both(HeaderEditsSpec.REQUEST_KEY, HeaderEditsSpec::buildRequest).offAs(PolicyOff.REQUEST_HEADERS),
+            routeOnly(RouteTimeoutsConfig.KEY, RouteTimeoutsConfig::build).offAs(RouteTimeoutsConfig.OFF),
             both(RetriesConfig.KEY, RetriesConfig::build),
             both(ErrorPagesSpec.ERROR_PAGES, pages -> pages),
-            both(HeaderEditsSpec.RESPONSE.key(), HeaderEditsSpec.RESPONSE::build),
+            both(HeaderEditsSpec.RESPONSE_KEY, HeaderEditsSpec::buildResponse)
+                    .checked(HeaderEditsSpec::checkResponse)
+                    .offAs(PolicyOff.RESPONSE_HEADERS),
             both(CompressionSpec.COMPRESSION, CompressionSpec::build));
 
     /** Actions other than {@code pool}. Like {@code pool}, one on a listener stands for a route that matches all. */
@@ -35,12 +39,29 @@ final class PolicySpec {
             action(RespondSpec.KEY, RespondSpec::build).checked(RespondSpec::check),
             action(StaticSpec.STATIC, StaticSpec::build).checked(StaticSpec::check));
 
-    /** A key, how its value becomes a record, and the rules between its values. */
-    record Entry<T, C>(Key<T> key, boolean onListener, Function<T, C> build, BiConsumer<Located<T>, Reading> check) {
+    /**
+     * A key, how its value becomes a record, and the rules between its values.
+     *
+     * @param off what a route has that sets this section to {@code off}; null if that equals leaving it out
+     */
+    record Entry<T, C>(
+            Key<T> key,
+            boolean onListener,
+            Function<T, C> build,
+            BiConsumer<Located<T>, Reading> check,
+            @Nullable C off) {
 
         /** This entry with rules between its values. They are not run for a value that was refused as a whole. */
         Entry<T, C> checked(BiConsumer<Located<T>, Reading> rules) {
-            return new Entry<>(key, onListener, build, rules);
+            return new Entry<>(key, onListener, build, rules, off);
+        }
+
+        Entry<T, C> offAs(C policy) {
+            return new Entry<>(key, onListener, build, check, policy);
+        }
+
+        private Stream<C> buildFromRoute(Values route) {
+            return route.isOff(key) ? Stream.ofNullable(off) : buildFrom(route);
         }
 
         private Stream<C> buildFrom(Values owner) {
@@ -57,15 +78,15 @@ final class PolicySpec {
     private PolicySpec() {}
 
     static <T> Entry<T, PolicyConfig> both(Key<T> key, Function<T, PolicyConfig> build) {
-        return new Entry<>(key, true, build, (value, reading) -> {});
+        return new Entry<>(key, true, build, (value, reading) -> {}, null);
     }
 
     static <T> Entry<T, PolicyConfig> routeOnly(Key<T> key, Function<T, PolicyConfig> build) {
-        return new Entry<>(key, false, build, (value, reading) -> {});
+        return new Entry<>(key, false, build, (value, reading) -> {}, null);
     }
 
     static <T> Entry<T, ActionConfig> action(Key<T> key, Function<T, ActionConfig> build) {
-        return new Entry<>(key, true, build, (value, reading) -> {});
+        return new Entry<>(key, true, build, (value, reading) -> {}, null);
     }
 
     /** {@code own}, followed by the action and policy keys of a listener. */
@@ -96,7 +117,7 @@ final class PolicySpec {
 
     static Policies routePolicies(Values route) {
         return new Policies(
-                POLICIES.stream().flatMap(entry -> entry.buildFrom(route)).toList());
+                POLICIES.stream().flatMap(entry -> entry.buildFromRoute(route)).toList());
     }
 
     /** The action of a route, or of a listener without routes. */

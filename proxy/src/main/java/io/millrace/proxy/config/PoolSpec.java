@@ -192,7 +192,9 @@ final class PoolSpec {
                 pool.of(NAME),
                 balance,
                 HashSpec.buildOrNull(pool, balance),
-                AffinitySpec.buildOrNull(pool.of(AffinitySpec.AFFINITY), sharedFlows),
+                pool.isOff(AffinitySpec.AFFINITY)
+                        ? null
+                        : AffinitySpec.buildOrNull(pool.of(AffinitySpec.AFFINITY), sharedFlows),
                 timeouts(pool.of(TIMEOUTS)),
                 new IdleConnections(idle.of(IDLE_MAX), idle.of(IDLE_AGE)),
                 new RetryBudget(retry.of(RETRY_PERCENT), retry.of(RETRY_MIN)),

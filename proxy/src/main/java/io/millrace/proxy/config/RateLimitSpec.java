@@ -44,7 +44,8 @@ final class RateLimitSpec {
             "rate-limit",
             new Section(List.of(BY, RATE, BURST, MAX_KEYS)),
             "none",
-            "Respond 429 to requests above a rate. Each node counts on its own (http only)");
+            "Respond 429 to requests above a rate. Each node counts on its own. On a route, off skips the listener's"
+                    + " (http only)");
 
     private RateLimitSpec() {}
 

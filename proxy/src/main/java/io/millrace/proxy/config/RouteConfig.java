@@ -30,8 +30,7 @@ public record RouteConfig(MatchConfig match, String name, ActionConfig action, P
      * apply on every route, so they count only where this route is exempt from them.
      */
     public boolean isProtected(Policies listener) {
-        AuthConfig listenerAuth = listener.find(AuthConfig.class);
-        boolean exempt = listenerAuth != null && listenerAuth.protects() && skipsListenerAuth();
+        boolean exempt = listener.all().stream().anyMatch(policy -> policy.protects() && skips(policy));
         return exempt || action.protects() || policies.all().stream().anyMatch(PolicyConfig::protects);
     }
 
@@ -59,6 +58,13 @@ public record RouteConfig(MatchConfig match, String name, ActionConfig action, P
             }
         }
         return Set.copyOf(checks);
+    }
+
+    /** Whether the route is exempt from this policy of its listener, because it sets the key to {@code off}. */
+    public boolean skips(PolicyConfig ofListener) {
+        return ofListener instanceof AuthConfig
+                ? skipsListenerAuth()
+                : policies.all().stream().anyMatch(own -> own instanceof PolicyOff off && off.cancels(ofListener));
     }
 
     /** Whether the route has {@code auth: off}. */

@@ -16,6 +16,9 @@ public record RouteTimeoutsConfig(
         @Nullable Duration tunnelIdle)
         implements PolicyConfig {
 
+    static final RouteTimeoutsConfig OFF =
+            new RouteTimeoutsConfig(Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+
     private static final Key<Duration> REQUEST =
             Key.optional("request", offOrDuration(), "the listener's", "Timeout for a whole request and its response");
     private static final Key<Duration> RESPONSE_HEAD = Key.optional(
@@ -32,7 +35,7 @@ public record RouteTimeoutsConfig(
             "timeouts",
             new Section(List.of(REQUEST, RESPONSE_HEAD, STREAM_IDLE, TUNNEL_IDLE)),
             "none",
-            "Timeouts that replace those of the listener and the pool (http only)");
+            "Timeouts that replace those of the listener and the pool; off lifts all four (http only)");
 
     private static ScalarType<Duration> offOrDuration() {
         ScalarType<Duration> type = Scalars.offOrDuration("1ms", "24h");

@@ -2,9 +2,11 @@ package io.millrace.proxy.config;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -15,7 +17,7 @@ final class Section implements ValueType<Values> {
     static final String EXTENSION_PREFIX = "x-";
     static final List<String> OFF_WORDS = List.of("off", "none");
 
-    /** Holds the place of a section that is off until duplicate keys are found; then the key counts as left out. */
+    /** Holds the place of a section that is off until duplicate keys are found; see {@link Values#isOff}. */
     private static final Object SWITCHED_OFF = new Object();
 
     private final List<Key<?>> keys;
@@ -62,13 +64,14 @@ final class Section implements ValueType<Values> {
         for (NodeTuple entry : ((MappingNode) node).getValue()) {
             readEntry(entry, path, reading, values);
         }
-        values.values().removeIf(located -> located.value() == SWITCHED_OFF);
+        Set<String> off = new HashSet<>();
+        values.entrySet().removeIf(entry -> entry.getValue().value() == SWITCHED_OFF && off.add(entry.getKey()));
         for (Key<?> key : keys) {
             if (key.required() && !values.containsKey(key.name())) {
                 reading.refuse(Spot.of(node, path), missing(key));
             }
         }
-        Values section = new Values(values);
+        Values section = new Values(values, Set.copyOf(off));
         for (DependentDefault rule : defaults) {
             section = rule.apply(section);
         }
@@ -98,13 +101,16 @@ final class Section implements ValueType<Values> {
         }
     }
 
-    private static boolean isOff(Node node) {
+    static boolean isOff(Node node) {
         return NodeKind.text(node) && Keywords.find(((ScalarNode) node).getValue(), OFF_WORDS) != null;
     }
 
     private <T> Located<T> located(Key<T> key, Node node, String path, Reading reading) {
         String inside = path.isEmpty() ? key.name() : path + "." + key.name();
         T value = reading.tryVisit(node, inside) ? valueOrNull(key, node, inside, reading) : null;
+        if (value != null) {
+            LiteralOff.warn(key, node, inside, reading);
+        }
         return new Located<>(value, Spot.of(node, inside));
     }
 

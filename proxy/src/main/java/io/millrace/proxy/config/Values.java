@@ -3,6 +3,7 @@ package io.millrace.proxy.config;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The values of a section by key; what the file does not say is the key's default. */
 final class Values {
@@ -11,15 +12,22 @@ final class Values {
     private final Map<String, Located<?>> byName;
     /** Defaults that follow another value of this section, by the name of their key. */
     private final Map<String, Object> defaults;
+    /** The names of the sections that the file sets to {@code off}. They have no value, as if they were left out. */
+    private final Set<String> switchedOff;
 
     /** The values by the name of their key, each of its key's type, as {@link Section} makes sure. */
     Values(Map<String, Located<?>> byName) {
-        this(byName, Map.of());
+        this(byName, Set.of());
     }
 
-    private Values(Map<String, Located<?>> byName, Map<String, Object> defaults) {
+    Values(Map<String, Located<?>> byName, Set<String> switchedOff) {
+        this(byName, Map.of(), switchedOff);
+    }
+
+    private Values(Map<String, Located<?>> byName, Map<String, Object> defaults, Set<String> switchedOff) {
         this.byName = byName;
         this.defaults = defaults;
+        this.switchedOff = switchedOff;
     }
 
     /** The value or its default; null without either and for a value that was refused. */
@@ -45,21 +53,26 @@ final class Values {
     <T> Values with(Key<T> key, Located<T> value) {
         Map<String, Located<?>> copy = new HashMap<>(byName);
         copy.put(key.name(), value);
-        return new Values(copy, defaults);
+        return new Values(copy, defaults, switchedOff);
     }
 
     /** A copy in which {@code key} is not set. */
     Values without(Key<?> key) {
         Map<String, Located<?>> copy = new HashMap<>(byName);
         copy.remove(key.name());
-        return new Values(copy, defaults);
+        return new Values(copy, defaults, switchedOff);
     }
 
     /** A copy in which {@code key} has another default. */
     <T> Values withDefault(Key<T> key, T value) {
         Map<String, Object> copy = new HashMap<>(defaults);
         copy.put(key.name(), value);
-        return new Values(byName, copy);
+        return new Values(byName, copy, switchedOff);
+    }
+
+    /** Whether the file sets a section to {@code off}, which matters where leaving it out would inherit another. */
+    boolean isOff(Key<?> key) {
+        return switchedOff.contains(key.name());
     }
 
     boolean says(Key<?> key) {

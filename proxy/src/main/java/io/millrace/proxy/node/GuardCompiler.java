@@ -49,4 +49,11 @@ final class GuardCompiler {
                 .map(filter -> filter instanceof ForwardAuth forward ? forward.exempt() : filter)
                 .toList();
     }
+
+    /** A listener's filters for a route with {@code rate-limit: off}. */
+    static List<RequestFilter> withoutRateLimit(List<RequestFilter> filters) {
+        return filters.stream()
+                .filter(filter -> !(filter instanceof RateLimiter))
+                .toList();
+    }
 }

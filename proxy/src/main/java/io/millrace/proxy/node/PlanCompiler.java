@@ -7,6 +7,7 @@ import io.millrace.proxy.config.HeaderEditsConfig;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.PolicyOff;
 import io.millrace.proxy.config.RedirectConfig;
 import io.millrace.proxy.config.RespondConfig;
 import io.millrace.proxy.config.RetriesConfig;
@@ -59,8 +60,7 @@ final class PlanCompiler {
 
     RoutePlan compile(RouteConfig route) {
         PolicyScope scope = tallies.scope(listener, route);
-        List<RequestFilter> filters = new ArrayList<>(
-                route.skipsListenerAuth() ? GuardCompiler.withoutAuth(listenerFilters) : listenerFilters);
+        List<RequestFilter> filters = new ArrayList<>(inheritedFilters(route));
         filters.addAll(requestFilters(route.policies(), route.name() == null ? route.match() : route.name(), scope));
         // A route's own authentication is its last guard, so that rate limits slow down password guessing.
         AuthConfig auth = route.policies().find(AuthConfig.class);
@@ -86,6 +86,13 @@ final class PlanCompiler {
                 responseFilters(route.policies(), scope));
     }
 
+    /** The listener's request filters, without those that the route sets to {@code off}. */
+    private List<RequestFilter> inheritedFilters(RouteConfig route) {
+        List<RequestFilter> filters =
+                route.skipsListenerAuth() ? GuardCompiler.withoutAuth(listenerFilters) : listenerFilters;
+        return PolicyOff.RATE_LIMIT.isIn(route.policies()) ? GuardCompiler.withoutRateLimit(filters) : filters;
+    }
+
     /** The route's policy of this type, or else the listener's. */
     private <T extends PolicyConfig> @Nullable T effective(Class<T> type, RouteConfig route) {
         T own = route.policies().find(type);
@@ -95,10 +102,10 @@ final class PlanCompiler {
     private Forwarding forwarding(RouteConfig route, @Nullable BodyLimit bodyLimit, PolicyScope scope) {
         RouteTimeoutsConfig timeouts = route.policies().find(RouteTimeoutsConfig.class);
         RetriesConfig retries = effective(RetriesConfig.class, route);
+        List<HeaderEdits> inherited =
+                PolicyOff.REQUEST_HEADERS.isIn(route.policies()) ? List.of() : listenerRequestEdits;
         return new Forwarding(
-                Stream.concat(
-                                listenerRequestEdits.stream(),
-                                edits(route.policies(), HeaderEditsConfig.REQUEST, scope).stream())
+                Stream.concat(inherited.stream(), edits(route.policies(), HeaderEditsConfig.REQUEST, scope).stream())
                         .toList(),
                 bodyLimit,
                 timeouts == null ? RouteTimeouts.INHERITED : RouteTimeouts.of(timeouts, scope),
@@ -159,7 +166,9 @@ final class PlanCompiler {
         if (listener.tls() != null && listener.tls().hsts() != null) {
             filters.add(HeaderEdits.hsts(listener.tls().hsts()));
         }
-        filters.addAll(listenerResponseEdits);
+        if (!PolicyOff.RESPONSE_HEADERS.isIn(route)) {
+            filters.addAll(listenerResponseEdits);
+        }
         filters.addAll(edits(route, HeaderEditsConfig.RESPONSE, scope));
         ContentCompiler.compression(listener.policies(), route, scope).ifPresent(filters::add);
         return filters;

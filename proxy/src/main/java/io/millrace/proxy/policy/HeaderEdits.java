@@ -10,6 +10,7 @@ import io.millrace.proxy.http.wire.HeaderName;
 import io.millrace.proxy.http.wire.RequestHead;
 import io.millrace.proxy.http.wire.ResponseHead;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +36,17 @@ public final class HeaderEdits implements ResponseFilter {
             FieldName.PROXY_AUTHORIZATION,
             FieldName.PROXY_AUTHENTICATE);
 
-    /** {@code kinds} are the headers that the proxy acts on and that the edit covers. */
-    private record Edit(Operation operation, HeaderName name, boolean prefix, List<FieldName> kinds, Template value) {}
+    /**
+     * @param kinds the headers that the proxy acts on and that the edit covers
+     * @param statuses of the responses that it applies to; null for all
+     */
+    private record Edit(
+            Operation operation,
+            HeaderName name,
+            boolean prefix,
+            List<FieldName> kinds,
+            Template value,
+            @Nullable BitSet statuses) {}
 
     private final Edit[] edits;
     private final @Nullable PolicyCounter applied;
@@ -58,7 +68,9 @@ public final class HeaderEdits implements ResponseFilter {
                 + (config.includeSubdomains() ? "; includeSubDomains" : "")
                 + (config.preload() ? "; preload" : ""));
         return new HeaderEdits(
-                List.of(new HeaderEditsConfig.Edit(Operation.SET, "Strict-Transport-Security", value)), "", null);
+                List.of(new HeaderEditsConfig.Edit(Operation.SET, "Strict-Transport-Security", value, List.of())),
+                "",
+                null);
     }
 
     private static Edit edit(HeaderEditsConfig.Edit config, String listener) {
@@ -69,12 +81,15 @@ public final class HeaderEdits implements ResponseFilter {
                 .filter(kind ->
                         prefix ? kind.name().startsWith(constant) : kind.name().equals(constant))
                 .toList();
+        BitSet statuses = new BitSet();
+        config.statuses().forEach(range -> statuses.set(range.first(), range.last() + 1));
         return new Edit(
                 config.operation(),
                 HeaderName.of(name),
                 prefix,
                 kinds,
-                Template.of(config.value(), listener, Escaping.NONE));
+                Template.of(config.value(), listener, Escaping.NONE),
+                statuses.isEmpty() ? null : statuses);
     }
 
     @Override
@@ -85,7 +100,13 @@ public final class HeaderEdits implements ResponseFilter {
     @Override
     public void apply(Request request, Response response) {
         ResponseHead head = response.head();
+        boolean edited = false;
         for (Edit edit : edits) {
+            BitSet statuses = edit.statuses();
+            if (statuses != null && !statuses.get(head.status())) {
+                continue;
+            }
+            edited = true;
             if (edit.operation() == Operation.REMOVE || edit.operation() == Operation.SET) {
                 remove(edit, head);
             }
@@ -93,7 +114,9 @@ public final class HeaderEdits implements ResponseFilter {
                 add(edit, request, head);
             }
         }
-        count(request);
+        if (edited) {
+            count(request);
+        }
     }
 
     /** Edits a request that is about to be forwarded. */

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -162,6 +163,85 @@ class RouteActionsIT {
                     .containsEntry("server", "edge")
                     .doesNotContainKey("x-debug-a");
             assertThat(client.get(3, "/other").answer(3).fields()).containsEntry("x-about", "404 no_route");
+        }
+    }
+
+    @Test
+    void editsResponsesByTheirStatusInTheOrderOfTheList() throws Exception {
+        start("""
+                response-headers:
+                  - { set: { X-Frame-Options: DENY, Cache-Control: no-store } }
+                  - { status: 200-399, set: { Cache-Control: "max-age=3600" } }
+                  - { status: [ 404, 5xx ], remove: X-Frame-Options }
+                routes:
+                  - { match: { path: /app }, pool: app }
+                  - { match: { path: /399 }, respond: { status: 399 } }
+                  - { match: { path: /400 }, respond: { status: 400 } }
+                """);
+
+        assertThat(node.exchange(get("/app")).fields().one("Cache-Control")).isEqualTo("max-age=3600");
+        assertThat(node.exchange(get("/399")).fields().one("Cache-Control")).isEqualTo("max-age=3600");
+        Fields refused = node.exchange(get("/400")).fields();
+        assertThat(refused.one("Cache-Control")).isEqualTo("no-store");
+        assertThat(refused.one("X-Frame-Options")).isEqualTo("DENY");
+        try (Http2Client client = Http2Client.connect(node.web())) {
+            assertThat(client.get(1, "/app").answer(1).fields()).containsEntry("cache-control", "max-age=3600");
+            assertThat(client.get(3, "/missing").answer(3).fields())
+                    .containsEntry("cache-control", "no-store")
+                    .doesNotContainKey("x-frame-options");
+        }
+    }
+
+    @Test
+    void skipsOnlyThePolicyOfTheListenerThatARouteSetsToOff() throws Exception {
+        start("""
+                rate-limit: { rate: 3/h }
+                request-headers: { set: { X-In: listener } }
+                response-headers: { set: { X-Out: listener } }
+                routes:
+                  - { match: { path: /health }, pool: app, rate-limit: off }
+                  - { match: { path: /in }, pool: app, request-headers: off }
+                  - { match: { path: /out }, pool: app, response-headers: off }
+                  - { pool: app }
+                """);
+
+        assertThat(forwarded(get("/health")).fields().one("X-In")).isEqualTo("listener");
+        assertThat(node.exchange(get("/in")).fields().has("X-Out")).isTrue();
+        assertThat(received.remove().fields().has("X-In")).isFalse();
+        assertThat(node.exchange(get("/out")).fields().has("X-Out")).isFalse();
+        assertThat(received.remove().fields().has("X-In")).isTrue();
+        assertThat(node.exchange(get("/")).status()).isEqualTo(200);
+
+        assertThat(node.exchange(get("/")).status()).isEqualTo(429);
+        assertThat(node.exchange(get("/health")).status()).isEqualTo(200);
+        assertThat(node.exchange(get("/health/..%2Fapi")).status()).isEqualTo(429);
+    }
+
+    @Test
+    void liftsTheTimeoutsOfTheListenerAndThePoolOnARouteWithTimeoutsOff() throws Exception {
+        CompletableFuture<Void> otherExpired = new CompletableFuture<>();
+        backend = RecordingBackend.start(BackendScript.http(request -> {
+            received.add(request);
+            otherExpired.join();
+            return Answers.ok("ok", "");
+        }));
+        node = TestNode.start(
+                1,
+                file("""
+                timeouts: { request: 100ms }
+                routes: [ { match: { path: /slow }, pool: app, timeouts: off }, { pool: app } ]
+                """) + "pools: [ { name: app, endpoints: [ " + backend.address()
+                        + " ], timeouts: { response-head: 100ms, stream-idle: 100ms } } ]");
+
+        try (RawClient slow = node.connect()) {
+            slow.send(get("/slow"));
+            Await.until("the first request", () -> !received.isEmpty());
+            try {
+                assertThat(node.exchange(get("/")).status()).isEqualTo(504);
+            } finally {
+                otherExpired.complete(null);
+            }
+            assertThat(slow.response().status()).isEqualTo(200);
         }
     }
 

@@ -26,6 +26,7 @@ final class ExplainRequestTest {
                 max-body: 1MiB
                 routes:
                   - { name: admin, match: { host: [ a, b ], path: [ /admin/*, =/x ] }, pool: p, max-body: 2MiB, access: { allow: 10.0.0.0/8 } }
+                  - { name: probe, match: { path: =/health }, pool: p, rate-limit: off }
                   - { name: write, match: { method: [ post, PUT ] }, pool: p }
                   - { name: socket, match: { headers: { Upgrade: websocket } }, pool: p }
                   - { name: both, match: { headers: { X-A: [ "1", é ], X-B: { present: false } } }, pool: p }
@@ -65,6 +66,15 @@ final class ExplainRequestTest {
                 policy    route max-body: 2097152 bytes
                 action    pool: p
                 """);
+    }
+
+    @Test
+    void leavesOutAPolicyOfTheListenerThatTheRouteSetsToOff() throws IOException {
+        assertThat(explain("http://a/health")).isZero();
+
+        assertThat(output.toString())
+                .contains("route rate-limit: off", "listener max-body")
+                .doesNotContain("listener rate-limit");
     }
 
     @ParameterizedTest

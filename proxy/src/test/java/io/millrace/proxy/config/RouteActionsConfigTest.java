@@ -2,6 +2,7 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,11 @@ class RouteActionsConfigTest {
             pool: p, request-headers: { set: { A: "%{status}" } }            | known only in response-headers
             pool: p, response-headers: { set: { A: "%{bytes_out}" } }        | known only in the access log
             pool: p, request-headers: { remove: [ "*" ] }                    | not valid
+            pool: p, request-headers: { status: 200, remove: A }             | unknown key "status"
+            pool: p, response-headers: { status: 399-200, remove: A }        | not a status
+            pool: p, response-headers: [ { status: 200 }, { remove: A } ]    | status without edits
+            pool: p, response-headers: [ remove ]                            | wrong type
+            pool: p, response-headers: { sett: { A: b } }                    | did you mean "set"
             redirect: { status: 301 }                                        | redirect to the same URL
             redirect: { scheme: https, status: 304 }                         | not a redirect status
             redirect: { location: /a, port: 1 }                              | port beside location
@@ -75,6 +81,24 @@ class RouteActionsConfigTest {
                         "request-headers: remove X-*, set Authorization",
                         "timeouts: request off, response-head 300s",
                         "retries: 2, also for statuses [503]");
+    }
+
+    @Test
+    void readsResponseHeadersAsOneMappingOrAsAList() {
+        for (String mapping : List.of("{}", "{ remove: A }", "{ status: 2xx, add: { A: b } }")) {
+            assertThat(ConfigReaderTest.valid(file("pool: p, response-headers: " + mapping)))
+                    .isEqualTo(ConfigReaderTest.valid(file("pool: p, response-headers: [ " + mapping + " ]")));
+        }
+        String list = "pool: p, response-headers: [ { add: { A: b } }, { status: [ 2xx, 304 ], remove: A } ]";
+        assertThat(ConfigReaderTest.valid(file(list))
+                        .listeners()
+                        .get(0)
+                        .routes()
+                        .get(0)
+                        .policies()
+                        .all())
+                .map(PolicyConfig::describe)
+                .containsExactly("response-headers: add A, remove A if status 200-299 or 304");
     }
 
     @Test

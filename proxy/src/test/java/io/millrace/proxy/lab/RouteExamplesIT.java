@@ -133,6 +133,9 @@ final class RouteExamplesIT {
                 .containsIgnoringCase("content-encoding: gzip")
                 .containsIgnoringCase("cache-control: public")
                 .endsWith(Files.readString(EXAMPLES.resolve("site/assets/style.css")));
+        assertThat(curl("web", "-i", site + "/assets/missing.css"))
+                .contains(" 404")
+                .doesNotContainIgnoringCase("cache-control: public");
         assertThat(curl("web", "-r", "3-8", site + "/assets/style.css")).isEqualTo("Served");
         assertThat(status("web", "-T", upload(11 << 20), site + "/store/large")).isEqualTo("413");
 
