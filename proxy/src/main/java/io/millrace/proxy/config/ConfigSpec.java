@@ -129,6 +129,7 @@ final class ConfigSpec {
         List<ListenerConfig> listeners = root.items(LISTENERS).stream()
                 .map(l -> ListenerSpec.build(root, l.value()))
                 .toList();
+        RouteWarnings.check(listeners, root.items(LISTENERS), reading);
         Set<String> forRequests = listeners.stream()
                 .filter(listener -> listener.protocol().speaksHttp())
                 .flatMap(ConfigSpec::httpPools)

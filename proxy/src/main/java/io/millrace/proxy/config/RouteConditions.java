@@ -1,0 +1,90 @@
+package io.millrace.proxy.config;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a route asks of a request beside host and path, compared with what other routes ask. */
+@NullMarked
+record RouteConditions(List<String> methods, List<ValueMatch> headers, List<ValueMatch> query) {
+
+    static RouteConditions of(MatchConfig match) {
+        return new RouteConditions(match.methods(), match.headers(), match.query());
+    }
+
+    boolean isEmpty() {
+        return methods.isEmpty() && headers.isEmpty() && query.isEmpty();
+    }
+
+    /** A measure of the work of a comparison; at least 1. */
+    long size() {
+        long size = 1L + methods.size();
+        for (List<ValueMatch> matches : List.of(headers, query)) {
+            for (ValueMatch match : matches) {
+                size += 4 + match.values().size();
+            }
+        }
+        return size;
+    }
+
+    /** True only if every request that meets these conditions meets the others. */
+    boolean imply(RouteConditions others) {
+        return (others.methods.isEmpty() || (!methods.isEmpty() && others.methods.containsAll(methods)))
+                && imply(headers, others.headers)
+                && imply(query, others.query);
+    }
+
+    /** The conditions of requests that meet both; null if an ordinary request cannot. */
+    @Nullable
+    RouteConditions and(RouteConditions others) {
+        List<String> common = methods.isEmpty()
+                ? others.methods
+                : methods.stream()
+                        .filter(method -> others.methods.isEmpty() || others.methods.contains(method))
+                        .toList();
+        if ((common.isEmpty() && !methods.isEmpty())
+                || exclude(headers, others.headers)
+                || exclude(query, others.query)) {
+            return null;
+        }
+        return new RouteConditions(
+                common,
+                Stream.concat(headers.stream(), others.headers.stream()).toList(),
+                Stream.concat(query.stream(), others.query.stream()).toList());
+    }
+
+    /** One case for each method, since several routes may share the methods between them. */
+    List<RouteConditions> byMethod() {
+        return methods.size() < 2
+                ? List.of(this)
+                : methods.stream()
+                        .map(method -> new RouteConditions(List.of(method), headers, query))
+                        .toList();
+    }
+
+    private static boolean imply(List<ValueMatch> given, List<ValueMatch> wanted) {
+        return wanted.isEmpty()
+                || wanted.stream().allMatch(other -> given.stream().anyMatch(one -> implies(one, other)));
+    }
+
+    private static boolean implies(ValueMatch one, ValueMatch other) {
+        if (!one.name().equals(other.name()) || one.present() != other.present()) {
+            return false;
+        }
+        return one.equals(other)
+                || (other.values().isEmpty() && other.regex() == null)
+                || (!one.values().isEmpty() && other.values().containsAll(one.values()));
+    }
+
+    private static boolean exclude(List<ValueMatch> some, List<ValueMatch> others) {
+        return some.stream()
+                .anyMatch(one ->
+                        others.stream().anyMatch(other -> one.name().equals(other.name()) && !shareAValue(one, other)));
+    }
+
+    private static boolean shareAValue(ValueMatch one, ValueMatch other) {
+        return implies(one, other) || implies(other, one) || !Collections.disjoint(one.values(), other.values());
+    }
+}
