@@ -9,6 +9,7 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The {@code millrace} command line with all its commands. Errors: as for {@link Main}.
@@ -77,7 +78,15 @@ final class Commands implements Runnable {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("millrace: " + wrong.getMessage());
-        CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+        String advice = wrong instanceof UnmatchedArgumentException unknown
+                        && !unknown.getUnmatched().isEmpty()
+                ? CommandHabits.advice(command, unknown.getUnmatched().get(0))
+                : null;
+        if (advice == null) {
+            UnmatchedArgumentException.printSuggestions(wrong, err);
+        } else {
+            err.println(advice);
+        }
         err.print(command.getUsageMessage());
         err.flush();
         return ExitCode.MISUSED;

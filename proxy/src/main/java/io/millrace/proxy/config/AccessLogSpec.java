@@ -49,6 +49,10 @@ final class AccessLogSpec {
     static void check(List<Located<Values>> listeners, Reading reading) {
         Map<Object, Located<Values>> first = new HashMap<>();
         for (Located<Values> log : CrossChecks.said(listeners, ListenerSpec.ACCESS_LOG)) {
+            if (log.value().says(FORMAT) && log.value().of(FORMAT) != null) {
+                ForeignVariables.warn(
+                        log.value().of(FORMAT), log.value().located(FORMAT).spot(), reading);
+            }
             LogTarget to = log.value().of(TO);
             Located<Values> before = to == null ? null : first.putIfAbsent(key(to), log);
             if (before != null && !sameHandling(log.value(), before.value())) {

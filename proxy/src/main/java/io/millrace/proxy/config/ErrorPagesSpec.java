@@ -1,11 +1,13 @@
 package io.millrace.proxy.config;
 
 import io.millrace.proxy.config.ErrorPagesConfig.Page;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -19,6 +21,7 @@ final class ErrorPagesSpec implements ValueType<ErrorPagesConfig> {
     /** A page is written without backpressure, so it must be small. */
     private static final int MAX_KIBIBYTES = 256;
 
+    private static final Pattern STATUS_LINE = Pattern.compile("\\x{FEFF}?\\s*HTTP/[0-9.]+ +[0-9]{3}");
     private static final ScalarType<Integer> STATUS = Scalars.whole(400, 599);
     private static final Key<FileRef> FILE =
             Key.required("file", new FileType(), "The page, at most 256 KiB. Its extension sets the media type");
@@ -64,12 +67,34 @@ final class ErrorPagesSpec implements ValueType<ErrorPagesConfig> {
             return null;
         }
         try {
+            boolean first = !reading.pages().containsKey(file.path());
             byte[] content =
                     reading.pages().computeIfAbsent(file.path(), name -> SecretFileType.bytes(name, MAX_KIBIBYTES));
+            if (first) {
+                warnOfHaproxyFile(file, content, page.located(FILE).spot(), reading);
+            }
             return new Page(file, new ErrorPagesConfig.Content(content), Boolean.TRUE.equals(page.of(BACKEND)));
         } catch (IllegalArgumentException unreadable) {
             reading.refuse(page.located(FILE).spot(), Refused.printable(file + ": " + unreadable.getMessage()));
             return null;
+        }
+    }
+
+    /** HAProxy's {@code errorfile} is a whole response, and its name ends in {@code .http} by convention. */
+    private static void warnOfHaproxyFile(FileRef file, byte[] content, Spot spot, Reading reading) {
+        String start = new String(content, 0, Math.min(content.length, 32), StandardCharsets.UTF_8);
+        String name = Refused.printable(file.toString());
+        if (STATUS_LINE.matcher(start).lookingAt()) {
+            reading.warn(
+                    spot,
+                    name
+                            + " begins with a status line, as HAProxy's errorfile does, and clients would see it in the body;"
+                            + " keep only what follows the first empty line, in a file such as 503.html");
+        } else if (name.endsWith(".http")) {
+            reading.warn(
+                    spot,
+                    name + " is sent as " + MediaTypes.of(name)
+                            + ", because the extension sets the media type; rename it to .html, .json or .txt");
         }
     }
 

@@ -108,6 +108,7 @@ final class FieldsType implements ValueType<List<Field>> {
         if (Variables.occurIn(value)) {
             reading.warn(Spot.of(node, path), "${...} is sent as written: " + Variables.NOT_EXPANDED);
         }
+        ForeignVariables.warnInConstant(value, Spot.of(node, path), reading);
         if (value.length() > MAX_VALUE || !value.matches(VALUE)) {
             reading.refuse(Spot.of(node, path), "not valid (expected: " + VALUE_EXPECTED + ")");
             return null;

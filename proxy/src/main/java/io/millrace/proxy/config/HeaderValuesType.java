@@ -74,6 +74,7 @@ record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phase, bool
             reading.refuse(Spot.of(node, path), "not valid (expected: " + VALUE_EXPECTED + ")");
             return null;
         }
+        ForeignVariables.warn(scalar.getValue(), Spot.of(node, path), reading);
         try {
             return ValueTemplate.parse(text.strip(), phase);
         } catch (Refused refused) {

@@ -80,7 +80,7 @@ final class Keywords {
         return Stream.concat(Stream.of(keyword), SYNONYMS.getOrDefault(keyword, List.of()).stream());
     }
 
-    private static String fold(String text) {
+    static String fold(String text) {
         return text.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
     }
 

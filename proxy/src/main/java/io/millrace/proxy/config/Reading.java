@@ -109,7 +109,7 @@ final class Reading {
     /** A problem with the text at a spot; its message is only made when it will be kept. */
     void refuse(Spot spot, Refused refused, String value) {
         if (problems.size() < MAX_PROBLEMS) {
-            refuse(spot, refused.message(value));
+            refuse(spot, refused.messageAt(spot.path(), value));
         } else {
             leftOut++;
         }

@@ -68,6 +68,14 @@ final class RedirectSpec {
 
     static void check(Located<Values> redirect, Reading reading) {
         Values values = redirect.value();
+        if (values.of(LOCATION) != null) {
+            ForeignVariables.warn(
+                    values.of(LOCATION).text(), values.located(LOCATION).spot(), reading);
+        }
+        if (values.of(PREFIX) != null) {
+            ForeignVariables.warnInConstant(
+                    values.of(PREFIX), values.located(PREFIX).spot(), reading);
+        }
         List<Key<?>> parts = PARTS.stream().filter(values::says).toList();
         if (values.says(LOCATION) && !parts.isEmpty()) {
             reading.refuse(

@@ -46,6 +46,13 @@ final class Refused extends Exception {
         return problem + " " + quoted(value) + " (expected: " + expected + hint + ")";
     }
 
+    /** The message for {@code value} at a path of the file. Advice for a known habit replaces the nearest word. */
+    String messageAt(String path, String value) {
+        // A duplicate is a valid word.
+        String advice = shown && !problem.startsWith("duplicate") ? ForeignHabits.advice(path, value, expected) : null;
+        return advice == null ? message(value) : new Refused(problem, expected).message(value) + "; " + advice;
+    }
+
     /** A user's text in quotes, shortened and printable. */
     static String quoted(String value) {
         boolean shortened = value.codePointCount(0, value.length()) > SHOWN_CHARACTERS;

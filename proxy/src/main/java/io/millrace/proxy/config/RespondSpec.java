@@ -57,6 +57,10 @@ final class RespondSpec {
     static void check(Located<Values> respond, Reading reading) {
         Integer status = respond.value().of(STATUS);
         ValueTemplate body = respond.value().of(BODY);
+        if (body != null) {
+            ForeignVariables.warnInBody(
+                    body.text(), respond.value().located(BODY).spot(), reading);
+        }
         if (status != null
                 && Set.of(204, 205, 304).contains(status)
                 && body != null

@@ -78,6 +78,10 @@ final class RewriteSpec {
         } else if (Stream.of(PREFIX, REGEX, HOST).noneMatch(values::says)) {
             reading.refuse(rewrite.spot(), "nothing to rewrite (expected: prefix, regex with to, or host)");
         }
+        if (values.of(PREFIX) != null) {
+            ForeignVariables.warnInConstant(
+                    values.of(PREFIX), values.located(PREFIX).spot(), reading);
+        }
         Pattern regex = values.of(REGEX);
         Replacement to = values.of(TO);
         if (regex == null || to == null) {

@@ -57,7 +57,9 @@ final class Section implements ValueType<Values> {
             return null;
         }
         if (!NodeKind.mapping(node)) {
-            reading.refuse(Spot.of(node, path), NodeKind.wrong(node, expected()));
+            String advice = NodeKind.text(node) ? ForeignHabits.advice(path, ((ScalarNode) node).getValue(), "") : null;
+            reading.refuse(
+                    Spot.of(node, path), NodeKind.wrong(node, expected()) + (advice == null ? "" : "; " + advice));
             return null;
         }
         Map<String, Located<?>> values = new HashMap<>();

@@ -175,6 +175,24 @@ final class MainTest {
         assertThat(err.toString()).doesNotContain("\tat ");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ctl disable, ctl maintain TARGET",
+        "ctl disable server web/a, ctl maintain TARGET",
+        "ctl enable web/a, ctl restore TARGET",
+        "ctl show stat, ctl status",
+        "ctl gtm disable eu, ctl gtm offline TARGET",
+        "reload, millrace ctl reload",
+        "-s reload, millrace ctl reload",
+        "-c -f lb.yaml, millrace check FILE",
+        "stop, SIGTERM"
+    })
+    void namesItsOwnCommandForAHabitFromHaproxyOrNginx(String line, String advice) {
+        assertThat(millrace(line.split(" "))).isEqualTo(2);
+        assertThat(err.toString().lines().skip(1).findFirst().orElseThrow()).contains(advice);
+        assertThat(err.toString()).doesNotContain("Did you mean");
+    }
+
     @Test
     void refusesAPathThatCannotBeOne() {
         assertThat(millrace("check", "a\0b")).isEqualTo(2);
