@@ -160,6 +160,12 @@ public final class WebSocketEcho implements AutoCloseable {
             }
 
             @Override
+            protected void handshakeFailure(ChannelHandlerContext context, Throwable cause) {
+                // Netty would warn of a client that leaves during the handshake, and a warning fails the test.
+                context.close();
+            }
+
+            @Override
             protected void configurePipeline(ChannelHandlerContext context, String protocol) {
                 if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
                     context.pipeline()
