@@ -1,5 +1,6 @@
 package io.millrace.proxy.http;
 
+import io.millrace.proxy.http.h2.TrailerText;
 import io.millrace.proxy.http.wire.BodyFraming;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ final class BodyWriter {
             ByteBuf room = out.room(5 + trailersLength);
             room.writeByte('0').writeShort(CRLF);
             if (trailers != null) {
-                room.writeBytes(trailers, 0, trailersLength);
+                TrailerText.writePlain(room, trailers, trailersLength);
             }
             room.writeShort(CRLF);
         }

@@ -50,7 +50,8 @@ final class Http2Answer {
                         head.nameEnd(field),
                         b,
                         head.valueStart(field),
-                        head.valueEnd(field));
+                        head.valueEnd(field),
+                        head.neverIndexed(field));
             }
         }
     }

@@ -26,15 +26,13 @@ final class Http2RequestWriter {
     private static final byte[] CONNECT = FieldLines.ascii("CONNECT");
     private static final byte[] PROTOCOL = FieldLines.ascii(":protocol");
     private static final byte[] WEBSOCKET = FieldLines.ascii("websocket");
+    private static final byte[] HOST = FieldLines.ascii("host");
     private static final byte[] TE = FieldLines.ascii("te");
     private static final byte[] TRAILERS = FieldLines.ascii("trailers");
 
     /** Fields that HTTP/2 has no use for, in lower case; the authority is a pseudo-field. */
     private static final byte[][] LEFT_OUT = {
-        FieldLines.ascii("host"),
-        FieldLines.ascii("connection"),
-        FieldLines.ascii("upgrade"),
-        FieldLines.ascii("transfer-encoding")
+        HOST, FieldLines.ascii("connection"), FieldLines.ascii("upgrade"), FieldLines.ascii("transfer-encoding")
     };
 
     private final Worker worker;
@@ -83,9 +81,10 @@ final class Http2RequestWriter {
         connection.noteHead(length, fields);
         ByteBuf out = stream.beginFields(length + address.length + fields * FieldEncoder.FIELD_OVERHEAD_BYTES);
         writePseudoFields(out, head, address, connection.secure(), tunnel);
-        writeFields(out, length, tunnel);
+        writeFields(out, head, length, tunnel);
         if (acceptsTrailers(head)) {
-            FieldEncoder.field(out, TE, 0, TE.length, TRAILERS, 0, TRAILERS.length);
+            FieldEncoder.field(
+                    out, TE, 0, TE.length, TRAILERS, 0, TRAILERS.length, head.neverIndexed(TE, 0, TE.length));
         }
         stream.endFields(!tunnel && !bodyFollows(head));
         dropLongText();
@@ -130,15 +129,21 @@ final class Http2RequestWriter {
                 head.requestTargetPrefix(),
                 head.requestTargetBytes(),
                 head.requestTargetStart(),
-                head.requestTargetEnd());
+                head.requestTargetEnd(),
+                head.pathNeverIndexed());
         if (head.forwardedAuthorityEnd() > head.forwardedAuthorityStart()) {
-            FieldEncoder.authority(out, b, head.forwardedAuthorityStart(), head.forwardedAuthorityEnd());
+            FieldEncoder.authority(
+                    out,
+                    b,
+                    head.forwardedAuthorityStart(),
+                    head.forwardedAuthorityEnd(),
+                    head.neverIndexed(HOST, 0, HOST.length));
         } else {
-            FieldEncoder.authority(out, address, 0, address.length);
+            FieldEncoder.authority(out, address, 0, address.length, false);
         }
     }
 
-    private void writeFields(ByteBuf out, int length, boolean tunnel) {
+    private void writeFields(ByteBuf out, RequestHead head, int length, boolean tunnel) {
         int from = lineEnd(0);
         while (text[from] != '\r') {
             int end = lineEnd(from);
@@ -147,7 +152,7 @@ final class Http2RequestWriter {
                 colon++;
             }
             if (!leftOut(from, colon, tunnel)) {
-                FieldEncoder.line(out, text, from, colon, end - 2);
+                FieldEncoder.line(out, text, from, colon, end - 2, head.neverIndexed(text, from, colon));
             }
             from = end;
         }

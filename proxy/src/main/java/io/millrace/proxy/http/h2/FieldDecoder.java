@@ -18,6 +18,7 @@ final class FieldDecoder {
     private static final int MOST_TABLE_SIZES = 2;
     private static final int INDEXED = 0x80;
     private static final int INSERTED = 0x40;
+    private static final int NEVER_INDEXED = 0x10;
     private static final int TABLE_SIZE_MASK = 0xe0;
     private static final int TABLE_SIZE = 0x20;
 
@@ -73,6 +74,8 @@ final class FieldDecoder {
         DecodedHeader line = nameIndex == 0 ? in.literal() : in.literal(table.get(nameIndex));
         if (inserted) {
             table.insert(line);
+        } else if ((first & NEVER_INDEXED) != 0) {
+            line.markNeverIndexed();
         }
         return line;
     }

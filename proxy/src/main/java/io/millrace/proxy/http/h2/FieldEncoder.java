@@ -72,14 +72,14 @@ public final class FieldEncoder {
      *
      * @param prefix a byte in front of it; 0 for none
      */
-    public static void path(ByteBuf out, byte prefix, byte[] b, int from, int to) {
+    public static void path(ByteBuf out, byte prefix, byte[] b, int from, int to, boolean neverIndexed) {
         int length = to - from + (prefix == 0 ? 0 : 1);
         boolean root = length == 1 && (prefix == '/' || prefix == 0 && b[from] == '/');
-        if (root) {
+        if (root && !neverIndexed) {
             out.writeByte(INDEXED | StaticNames.PATH_ROOT);
             return;
         }
-        out.writeByte(StaticNames.PATH);
+        out.writeByte(literal(neverIndexed) | StaticNames.PATH);
         integer(out, 0, 7, length);
         if (prefix != 0) {
             out.writeByte(prefix);
@@ -87,8 +87,8 @@ public final class FieldEncoder {
         out.writeBytes(b, from, to - from);
     }
 
-    public static void authority(ByteBuf out, byte[] b, int from, int to) {
-        out.writeByte(StaticNames.AUTHORITY);
+    public static void authority(ByteBuf out, byte[] b, int from, int to, boolean neverIndexed) {
+        out.writeByte(literal(neverIndexed) | StaticNames.AUTHORITY);
         string(out, b, from, to);
     }
 
@@ -99,25 +99,32 @@ public final class FieldEncoder {
         string(out, b, from, to);
     }
 
-    /** Writes a regular field. What identifies a user is marked as never to be put into a table on the way. */
+    /** Writes a regular field. Credentials are marked as never indexed even without {@code neverIndexed}. */
     public static void field(
-            ByteBuf out, byte[] name, int nameFrom, int nameTo, byte[] value, int valueFrom, int valueTo) {
+            ByteBuf out,
+            byte[] name,
+            int nameFrom,
+            int nameTo,
+            byte[] value,
+            int valueFrom,
+            int valueTo,
+            boolean neverIndexed) {
         int index = StaticNames.index(name, nameFrom, nameTo);
         if (index == 0) {
-            out.writeByte(0);
+            out.writeByte(literal(neverIndexed));
             integer(out, 0, 7, nameTo - nameFrom);
             for (int p = nameFrom; p < nameTo; p++) {
                 out.writeByte(FieldOctets.lower(name[p]));
             }
         } else {
             boolean secret = index == AUTHORIZATION || index == COOKIE && valueTo - valueFrom < 20;
-            integer(out, secret ? NEVER_INDEXED : 0, 4, index);
+            integer(out, literal(neverIndexed || secret), 4, index);
         }
         string(out, value, valueFrom, valueTo);
     }
 
     /** Writes a line of HTTP/1.1, without the space around its value, as a regular field. */
-    public static void line(ByteBuf out, byte[] b, int from, int colon, int to) {
+    public static void line(ByteBuf out, byte[] b, int from, int colon, int to, boolean neverIndexed) {
         int valueFrom = colon + 1;
         int valueTo = to;
         while (valueFrom < valueTo && FieldOctets.isSpace(b[valueFrom])) {
@@ -126,7 +133,11 @@ public final class FieldEncoder {
         while (valueTo > valueFrom && FieldOctets.isSpace(b[valueTo - 1])) {
             valueTo--;
         }
-        field(out, b, from, colon, b, valueFrom, valueTo);
+        field(out, b, from, colon, b, valueFrom, valueTo, neverIndexed);
+    }
+
+    private static int literal(boolean neverIndexed) {
+        return neverIndexed ? NEVER_INDEXED : 0;
     }
 
     private static void string(ByteBuf out, byte[] b, int from, int to) {

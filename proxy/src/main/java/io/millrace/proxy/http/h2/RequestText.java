@@ -74,6 +74,7 @@ public final class RequestText implements FieldReceiver {
 
     private final Text cookies = new Text();
     private final DecodedHeader cookieLine = new DecodedHeader();
+    private boolean cookieNeverIndexed;
     private boolean hasHost;
     private boolean hostDiffers;
     private boolean regular;
@@ -99,6 +100,7 @@ public final class RequestText implements FieldReceiver {
         hasHost = false;
         hostDiffers = false;
         cookies.clear();
+        cookieNeverIndexed = false;
         regular = false;
         malformed = false;
         tooLarge = false;
@@ -128,12 +130,17 @@ public final class RequestText implements FieldReceiver {
 
     private boolean takePseudoField(DecodedHeader line) {
         if (line.nameIs(PATH_NAME)) {
+            target.pathNeverIndexed(line.neverIndexed());
             return takeOnce(path, line);
         }
         if (line.nameIs(METHOD_NAME)) {
             return takeOnce(method, line);
         }
         if (line.nameIs(AUTHORITY_NAME)) {
+            if (line.neverIndexed()) {
+                // It becomes Host, the first header.
+                target.markNeverIndexed(0);
+            }
             return takeOnce(authority, line);
         }
         if (line.nameIs(SCHEME_NAME) && !hasScheme) {
@@ -220,6 +227,7 @@ public final class RequestText implements FieldReceiver {
             cookies.add(';').add(' ');
         }
         cookies.addValue(crumb);
+        cookieNeverIndexed |= crumb.neverIndexed();
         return true;
     }
 
@@ -295,6 +303,9 @@ public final class RequestText implements FieldReceiver {
         if (!cookies.isEmpty()) {
             int valueLength = cookies.length() - COOKIE.length;
             cookieLine.view(cookies.add(CRLF).bytes(), 0, COOKIE_NAME.length, valueLength, COOKIE_TRAITS);
+            if (cookieNeverIndexed) {
+                cookieLine.markNeverIndexed();
+            }
             target.append(cookieLine);
         }
         if (tunnel()) {

@@ -21,6 +21,7 @@ public final class ResponseText implements FieldReceiver {
     private static final byte[] VERSION = FieldOctets.ascii("HTTP/1.1 ");
     private static final byte[] SWITCHING = FieldOctets.ascii(
             "101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\nsec-websocket-accept: ");
+    private static final int SWITCHING_FIELDS = 3;
     private static final byte[] STATUS = FieldOctets.ascii(":status");
     private static final byte[] SWITCHING_STATUS = FieldOctets.ascii("101");
 
@@ -28,6 +29,7 @@ public final class ResponseText implements FieldReceiver {
     private byte[] websocketAccept;
     private int maxListBytes;
     private int listBytes;
+    private int fieldCount;
     private boolean statusSeen;
     private Refusal refusal;
 
@@ -42,6 +44,7 @@ public final class ResponseText implements FieldReceiver {
         websocketAccept = acceptOrNull;
         maxListBytes = maximumListBytes;
         listBytes = 0;
+        fieldCount = 0;
         statusSeen = false;
         refusal = null;
     }
@@ -74,6 +77,7 @@ public final class ResponseText implements FieldReceiver {
         if (websocketAccept != null && isSuccess(line.bytes(), line.valueStart())) {
             add(SWITCHING);
             add(websocketAccept);
+            fieldCount = SWITCHING_FIELDS;
         } else {
             head.feed(line.bytes(), line.valueStart(), line.valueLength());
             add(' ');
@@ -103,6 +107,10 @@ public final class ResponseText implements FieldReceiver {
         boolean sound = line.isValidRegular() && !line.isConnectionSpecific();
         if (sound) {
             head.feed(line.bytes(), line.start(), line.length());
+            if (line.neverIndexed()) {
+                head.markNeverIndexed(fieldCount);
+            }
+            fieldCount++;
         }
         return sound;
     }

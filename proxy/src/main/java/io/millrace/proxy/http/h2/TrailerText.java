@@ -17,6 +17,9 @@ public final class TrailerText implements FieldReceiver {
 
     private static final byte[] LAST_CHUNK = {'0', '\r', '\n'};
 
+    /** Trailers travel as bare lines, so a never-indexed one has a tab after its colon. That is white space to any parser. */
+    private static final byte NEVER_INDEXED = '\t';
+
     private final Text text = new Text();
     private final ChunkReader reader;
     private int maxListBytes;
@@ -47,6 +50,9 @@ public final class TrailerText implements FieldReceiver {
         malformed |= listBytes > maxListBytes || ++fieldCount > maxFields || !line.isValidRegular();
         if (!malformed) {
             text.add(line.bytes(), line.start(), line.length());
+            if (line.neverIndexed()) {
+                text.bytes()[text.length() - line.length() + line.nameLength() + 1] = NEVER_INDEXED;
+            }
         }
     }
 
@@ -72,6 +78,19 @@ public final class TrailerText implements FieldReceiver {
         return reader.trailersLength();
     }
 
+    /** Writes whole lines for HTTP/1.1, without the marks of HTTP/2. */
+    public static void writePlain(ByteBuf out, byte[] lines, int length) {
+        int start = out.writerIndex();
+        out.writeBytes(lines, 0, length);
+        boolean inName = true;
+        for (int i = 0; i < length; i++) {
+            if (inName && lines[i] == ':' && lines[i + 1] == NEVER_INDEXED) {
+                out.setByte(start + i + 1, ' ');
+            }
+            inName = inName ? lines[i] != ':' : lines[i] == '\n';
+        }
+    }
+
     /** How many bytes {@link #encode} writes at most. */
     static int bound(int length) {
         return 2 * length + FieldEncoder.FIELD_OVERHEAD_BYTES;
@@ -89,7 +108,7 @@ public final class TrailerText implements FieldReceiver {
             while (lines[end] != '\r') {
                 end++;
             }
-            FieldEncoder.line(out, lines, from, colon, end);
+            FieldEncoder.line(out, lines, from, colon, end, lines[colon + 1] == NEVER_INDEXED);
             from = end + 2;
         }
     }

@@ -23,7 +23,8 @@ public final class DecodedHeader {
     private static final int VALID_REGULAR = 1;
     private static final int VALID_PSEUDO = 1 << 1;
     private static final int ODD_NAME = 1 << 2;
-    private static final int KIND_SHIFT = 3;
+    private static final int NEVER_INDEXED = 1 << 3;
+    private static final int KIND_SHIFT = 4;
 
     private byte[] bytes = {};
     private int start;
@@ -153,6 +154,15 @@ public final class DecodedHeader {
             case CONNECTION, KEEP_ALIVE, PROXY_CONNECTION, TRANSFER_ENCODING, UPGRADE -> true;
             default -> false;
         };
+    }
+
+    /** Notes that the sender forbids every hop to put the header into a table (RFC 7541 section 6.2.3). */
+    public void markNeverIndexed() {
+        traits |= NEVER_INDEXED;
+    }
+
+    public boolean neverIndexed() {
+        return (traits & NEVER_INDEXED) != 0;
     }
 
     boolean hasOddName() {

@@ -41,6 +41,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     private static final int RETAINED_BYTES = 8 * 1024;
     private static final int INITIAL_FIELDS = 16;
     private static final int OFFSETS_PER_FIELD = 4;
+    private static final int LAST_MARK = Long.SIZE - 1;
     private static final int OBJECT_BYTES = 320;
     /** The offsets, the kind and the flag of one field in the index arrays. */
     private static final int INDEX_BYTES_PER_FIELD = OFFSETS_PER_FIELD * Integer.BYTES + Integer.BYTES + 1;
@@ -58,6 +59,9 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     private int[] offsets = new int[INITIAL_FIELDS * OFFSETS_PER_FIELD];
     private FieldName[] kinds = new FieldName[INITIAL_FIELDS];
     private boolean[] dropped = new boolean[INITIAL_FIELDS];
+
+    /** A bit for each header; those from the 64th on share the last one, since a needless mark costs only compression. */
+    private long neverIndexed;
 
     private boolean oddNames;
     private boolean connectionAuth;
@@ -137,6 +141,9 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         beginField(filled);
         endName(filled + line.nameLength(), line.kind());
         oddNames |= line.hasOddName();
+        if (line.neverIndexed()) {
+            markNeverIndexed(fieldCount);
+        }
         offsets[OFFSETS_PER_FIELD * fieldCount + 2] = filled + line.nameLength() + 2;
         filled += line.length();
         position = filled;
@@ -152,6 +159,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         refusal = null;
         fieldCount = 0;
         addedFields = 0;
+        neverIndexed = 0;
         oddNames = false;
         connectionAuth = false;
         bareLineFeeds = false;
@@ -232,6 +240,27 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     /** Whether a field is left out when the head is forwarded; known once COMPLETE. */
     public final boolean dropped(int index) {
         return dropped[index];
+    }
+
+    /** Notes that a header came over HTTP/2 as never indexed. It need not be parsed yet. */
+    public final void markNeverIndexed(int index) {
+        neverIndexed |= 1L << Math.min(index, LAST_MARK);
+    }
+
+    /** Whether a header must be sent as never indexed (RFC 7541 section 6.2.3). */
+    public final boolean neverIndexed(int index) {
+        return (neverIndexed & 1L << Math.min(index, LAST_MARK)) != 0;
+    }
+
+    /** The same by name, which must be spelled as it was received. */
+    public final boolean neverIndexed(byte[] name, int from, int to) {
+        for (long marks = neverIndexed; marks != 0; marks &= marks - 1) {
+            int index = Long.numberOfTrailingZeros(marks);
+            if (index == LAST_MARK || Arrays.equals(bytes, nameStart(index), nameEnd(index), name, from, to)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether Connection holds {@code close}. */

@@ -35,6 +35,7 @@ public final class RequestHead extends Head {
     private int authorityEnd;
     private boolean expectContinue;
     private boolean upgradeRequested;
+    private boolean pathNeverIndexed;
     private long suppressed;
     private int rewrittenHost;
     private byte[] rewritten = NO_BYTES;
@@ -46,6 +47,15 @@ public final class RequestHead extends Head {
     public RequestHead(HeadRules rules) {
         super(rules);
         resetStartLine();
+    }
+
+    /** As {@link #neverIndexed(int)}, for {@code :path}. */
+    public boolean pathNeverIndexed() {
+        return pathNeverIndexed;
+    }
+
+    public void pathNeverIndexed(boolean marked) {
+        pathNeverIndexed = marked;
     }
 
     /** Offset of the method: 0, or 2 after an empty line. */
@@ -232,6 +242,7 @@ public final class RequestHead extends Head {
         authorityEnd = 0;
         expectContinue = false;
         upgradeRequested = false;
+        pathNeverIndexed = false;
         suppressed = 0;
         rewrittenHost = NONE;
         rewrittenEnd = 0;

@@ -25,7 +25,7 @@ class EncodedNamesTest {
             String name = resembling(known.substring(0, known.indexOf('=')), random);
             byte[] bytes = FieldOctets.ascii("x" + name + ": Value".repeat(random.nextInt(3)));
             ByteBuf out = Unpooled.buffer(1);
-            FieldEncoder.field(out, bytes, 1, 1 + name.length(), bytes, 0, 1);
+            FieldEncoder.field(out, bytes, 1, 1 + name.length(), bytes, 0, 1, false);
             List<String> decoded = new ArrayList<>();
             new FieldDecoder(1000).decode(out, line -> decoded.add(HpackPropertyTest.text(line)));
             assertThat(decoded).containsExactly(name.toLowerCase(Locale.ROOT) + "=x");

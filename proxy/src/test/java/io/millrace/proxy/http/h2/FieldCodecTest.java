@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.http.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class FieldCodecTest {
     private static void field(ByteBuf out, String name, String value) {
         byte[] n = ascii(name);
         byte[] v = ascii(value);
-        FieldEncoder.field(out, n, 0, n.length, v, 0, v.length);
+        FieldEncoder.field(out, n, 0, n.length, v, 0, v.length, false);
     }
 
     @Test
@@ -77,11 +78,11 @@ class FieldCodecTest {
         FieldEncoder.method(out, text, 3, 7);
         FieldEncoder.method(out, text, 7, 10);
         FieldEncoder.scheme(out, true);
-        FieldEncoder.path(out, (byte) 0, text, 10, 14);
-        FieldEncoder.path(out, (byte) 0, text, 10, 11);
-        FieldEncoder.path(out, (byte) '/', text, 12, 14);
-        FieldEncoder.path(out, (byte) '*', text, 0, 0);
-        FieldEncoder.authority(out, text, 15, 19);
+        FieldEncoder.path(out, (byte) 0, text, 10, 14, false);
+        FieldEncoder.path(out, (byte) 0, text, 10, 11, false);
+        FieldEncoder.path(out, (byte) '/', text, 12, 14, false);
+        FieldEncoder.path(out, (byte) '*', text, 0, 0, false);
+        FieldEncoder.authority(out, text, 15, 19, false);
         FieldEncoder.pseudo(out, ascii(":protocol"), text, 0, 3);
         assertThat(decoded(out))
                 .containsExactly(
@@ -184,5 +185,21 @@ class FieldCodecTest {
                     .isInstanceOfSatisfying(
                             Http2Error.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.COMPRESSION_ERROR));
         }
+    }
+
+    @Test
+    void aTrailerStaysNeverIndexedInHttp2AndIsAPlainLineInHttp1() throws Http2Error {
+        TrailerText text = new TrailerText(TrailerRule.OF_REQUEST);
+        text.begin(1000, 10);
+        byte[] block = ascii("\0\3x-a\4b:\tc\20\3x-b\1d");
+        new FieldDecoder(1000).decode(Unpooled.wrappedBuffer(block), text);
+        assertThat(text.end()).isTrue();
+
+        ByteBuf http2 = Unpooled.buffer();
+        TrailerText.encode(http2, text.linesOrNull(), text.length());
+        assertThat(ByteBufUtil.getBytes(http2)).isEqualTo(block);
+        ByteBuf http1 = Unpooled.buffer();
+        TrailerText.writePlain(http1, text.linesOrNull(), text.length());
+        assertThat(http1.toString(StandardCharsets.US_ASCII)).isEqualTo("x-a: b:\tc\r\nx-b: d\r\n");
     }
 }
