@@ -1,6 +1,7 @@
 package io.millrace.proxy.admin;
 
 import io.millrace.proxy.admin.Routes.Found;
+import io.millrace.proxy.http.HttpDate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -224,6 +225,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private static void setCommonFields(HttpHeaders fields, String type) {
         fields.set(HttpHeaderNames.CONTENT_TYPE, type);
+        fields.set(HttpHeaderNames.DATE, HttpDate.now());
         fields.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
         fields.set("x-content-type-options", "nosniff");
         fields.set("content-security-policy", Console.POLICY);

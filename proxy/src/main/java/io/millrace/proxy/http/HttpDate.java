@@ -1,33 +1,52 @@
 package io.millrace.proxy.http;
 
+import io.millrace.proxy.http.wire.DateText;
+import io.millrace.proxy.http.wire.HeaderName;
+import io.millrace.proxy.http.wire.ResponseHead;
 import io.millrace.proxy.loop.WallClock;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
-/** The current time as the value of a Date header (RFC 9110 section 5.6.7). Threading: any thread. */
+/** The current time as the value of a Date header (RFC 9110 section 6.6.1). Threading: any thread. */
 @NullMarked
-final class HttpDate {
+public final class HttpDate {
 
-    private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
-                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
-            .withZone(ZoneOffset.UTC);
+    private static final HeaderName DATE = HeaderName.of("Date");
 
-    private record Formatted(long second, String text) {}
+    private static final class Formatted {
+        final long second;
+        final String text;
+        final byte[] bytes;
 
-    private static volatile Formatted latest = new Formatted(-1, "");
+        Formatted(long second) {
+            this.second = second;
+            this.text = DateText.format(second);
+            this.bytes = FieldLines.ascii(text);
+        }
+    }
+
+    private static volatile Formatted latest = new Formatted(0);
 
     private HttpDate() {}
 
-    static String now() {
+    public static String now() {
+        return current().text;
+    }
+
+    /** Adds the header unless there is one. */
+    static void addTo(ResponseHead head) {
+        if (head.find(DATE) < 0) {
+            byte[] value = current().bytes;
+            head.add(DATE, value, 0, value.length);
+        }
+    }
+
+    private static Formatted current() {
         long second = WallClock.source().millis() / 1000;
         Formatted known = latest;
-        if (known.second() != second) {
-            known = new Formatted(second, FORMAT.format(Instant.ofEpochSecond(second)));
+        if (known.second != second) {
+            known = new Formatted(second);
             latest = known;
         }
-        return known.text();
+        return known;
     }
 }

@@ -44,6 +44,7 @@ public final class LastWords {
         return "HTTP/1.1 " + status + " " + ReasonPhrases.of(status) + "\r\n"
                 + "Content-Type: text/plain; charset=utf-8\r\n"
                 + "Content-Length: " + body.length() + "\r\n"
+                + "Date: " + HttpDate.now() + "\r\n"
                 + "Connection: close\r\n"
                 + "\r\n"
                 + body;

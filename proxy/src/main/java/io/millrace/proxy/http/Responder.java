@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class Responder implements BodyTransform.Output {
 
     private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
-    private static final HeaderName DATE = HeaderName.of("Date");
 
     private final HttpWorker http;
     private final DownstreamStream downstream;
@@ -86,9 +85,7 @@ final class Responder implements BodyTransform.Output {
             if (source != null) {
                 streamed = new StreamedBody(http.worker(), this, source, head.contentLength(), listener);
             }
-            if (error == null && head.find(DATE) < 0) {
-                head.add(DATE, HttpDate.now());
-            }
+            HttpDate.addTo(head);
             return !writeLocal(head, Objects.requireNonNull(filter(head, sent, localFraming(head), null)));
         } finally {
             http.giveBack(head);

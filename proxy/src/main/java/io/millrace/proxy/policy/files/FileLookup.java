@@ -1,6 +1,7 @@
 package io.millrace.proxy.policy.files;
 
 import io.millrace.proxy.config.MediaTypes;
+import io.millrace.proxy.loop.WallClock;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.policy.LocalResponse;
 import io.millrace.proxy.policy.files.DocumentRoot.Entry;
@@ -76,8 +77,10 @@ record FileLookup(
 
     private LocalResponse respond(Entry file) throws IOException {
         long size = file.attributes().size();
-        FileVersion version =
-                new FileVersion(file.attributes().lastModifiedTime().toInstant(), size);
+        FileVersion version = new FileVersion(
+                file.attributes().lastModifiedTime().toInstant(),
+                size,
+                WallClock.source().instant());
         if (version.preconditionFails(conditions)) {
             return PRECONDITION_FAILED;
         }

@@ -1,21 +1,14 @@
 package io.millrace.proxy.policy.files;
 
+import io.millrace.proxy.http.wire.DateText;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The validators of a file, and the conditional requests that compare them (RFC 9110 section 13). */
 @NullMarked
-record FileVersion(Instant modified, long size) {
-
-    private static final DateTimeFormatter HTTP_DATE = DateTimeFormatter.ofPattern(
-                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
-            .withZone(ZoneOffset.UTC);
+record FileVersion(Instant modified, long size, Instant now) {
 
     /** The conditional headers of a request; null where it has none. */
     record Conditions(
@@ -31,7 +24,12 @@ record FileVersion(Instant modified, long size) {
     }
 
     String lastModified() {
-        return HTTP_DATE.format(modified);
+        return DateText.format(modifiedSecond());
+    }
+
+    /** A date in the future would make caches miss the changes before it (RFC 9110 section 8.8.2.1). */
+    private long modifiedSecond() {
+        return Math.min(modified.getEpochSecond(), now.getEpochSecond());
     }
 
     boolean preconditionFails(Conditions request) {
@@ -39,7 +37,7 @@ record FileVersion(Instant modified, long size) {
             return !lists(request.ifMatch(), etag());
         }
         Instant since = date(request.ifUnmodifiedSince());
-        return since != null && modified.getEpochSecond() > since.getEpochSecond();
+        return since != null && modifiedSecond() > since.getEpochSecond();
     }
 
     boolean notModified(Conditions request) {
@@ -47,12 +45,16 @@ record FileVersion(Instant modified, long size) {
             return lists(request.ifNoneMatch(), etag()) || lists(request.ifNoneMatch(), "W/" + etag());
         }
         Instant since = date(request.ifModifiedSince());
-        return since != null && modified.getEpochSecond() <= since.getEpochSecond();
+        return since != null && modifiedSecond() <= since.getEpochSecond();
     }
 
     boolean allowsRange(Conditions request) {
         String validator = request.ifRange();
-        return validator == null || validator.equals(etag()) || validator.equals(lastModified());
+        if (validator == null || validator.equals(etag())) {
+            return true;
+        }
+        Instant date = date(validator);
+        return date != null && date.getEpochSecond() == modified.getEpochSecond();
     }
 
     private static boolean lists(String header, String etag) {
@@ -62,11 +64,7 @@ record FileVersion(Instant modified, long size) {
     }
 
     /** An invalid date is ignored. */
-    private static @Nullable Instant date(@Nullable String header) {
-        try {
-            return header == null ? null : DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
-        } catch (DateTimeParseException invalid) {
-            return null;
-        }
+    private @Nullable Instant date(@Nullable String header) {
+        return header == null ? null : DateText.parse(header, now);
     }
 }

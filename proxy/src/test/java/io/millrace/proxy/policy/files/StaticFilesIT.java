@@ -2,6 +2,7 @@ package io.millrace.proxy.policy.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.http.LastWords;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.OpenDescriptors;
@@ -15,6 +16,10 @@ import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -221,6 +226,45 @@ final class StaticFilesIT {
                 .isEqualTo("89");
         assertThat(get("/digits.txt", "Range: bytes=8-", "If-Range: W/" + etag).status())
                 .isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Thu, 05 Mar 2020 08:09:07 GMT", "Thursday, 05-Mar-20 08:09:07 GMT", "Thu Mar  5 08:09:07 2020"})
+    void readsAllThreeDateFormats(String date) throws IOException {
+        write("dated.txt", "dated");
+        Files.setLastModifiedTime(root.resolve("dated.txt"), FileTime.from(Instant.parse("2020-03-05T08:09:07Z")));
+        String earlier = date.replace(":07", ":06");
+
+        assertThat(get("/dated.txt", "If-Modified-Since: " + date).status()).isEqualTo(304);
+        assertThat(get("/dated.txt", "If-Modified-Since: " + earlier).status()).isEqualTo(200);
+        assertThat(get("/dated.txt", "If-Unmodified-Since: " + earlier).status())
+                .isEqualTo(412);
+        assertThat(get("/dated.txt", "Range: bytes=1-", "If-Range: " + date).status())
+                .isEqualTo(206);
+    }
+
+    @Test
+    void lastModifiedIsNeverAfterDate() throws IOException {
+        write("future.txt", "future");
+        Files.setLastModifiedTime(
+                root.resolve("future.txt"), FileTime.from(Instant.now().plus(Duration.ofDays(30))));
+        WireResponse response = get("/future.txt");
+
+        assertThat(date(response, "Last-Modified")).isBeforeOrEqualTo(date(response, "Date"));
+    }
+
+    @Test
+    void localErrorsHaveADate() throws IOException {
+        Instant before = Instant.now().minus(Duration.ofHours(1));
+
+        assertThat(date(get("/missing"), "Date")).isAfter(before);
+        assertThat(date(node.exchange("GET / HTTP/1.1\r\n\r\n"), "Date")).isAfter(before);
+        assertThat(LastWords.badRequest("no")).containsPattern("\r\nDate: .{25} GMT\r\n");
+    }
+
+    private static Instant date(WireResponse response, String header) {
+        return DateTimeFormatter.RFC_1123_DATE_TIME.parse(response.fields().one(header), Instant::from);
     }
 
     @Test
