@@ -41,6 +41,9 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
     private final UdpLinkHandler handler;
     private IoRegistration registration;
     private long lastRound;
+    private long lastSendRound = -1;
+    private long lastSendNanos;
+    private long lastReceiveNanos;
     private boolean open = true;
 
     private EpollUdpLink(EpollShare share, SocketDescriptor descriptor, UdpLinkHandler handler) {
@@ -88,6 +91,10 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
         long round = share.rounds.current();
         int most = round - lastRound <= 1 ? MOST_OF_A_BURST : 1;
         lastRound = round;
+        if (share.worker.batchesEvents()) {
+            // A flow may end with its first response, so that one is compared with its request.
+            lastReceiveNanos = share.rounds.countEvent(lastReceiveNanos == 0 ? lastSendNanos : lastReceiveNanos);
+        }
         try {
             while (open && most > 0 && receive()) {
                 most--;
@@ -140,6 +147,7 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
         if (!open) {
             return false;
         }
+        countClientEvent();
         try {
             return trySend(payload);
         } catch (IOException earlier) {
@@ -150,6 +158,14 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
             return open && trySend(payload);
         } catch (IOException refused) {
             return false;
+        }
+    }
+
+    /** Clients share a socket, so the datagrams that one of them sent in a round count as one event here. */
+    private void countClientEvent() {
+        if (share.worker.batchesEvents() && lastSendRound != share.rounds.current()) {
+            lastSendRound = share.rounds.current();
+            lastSendNanos = share.rounds.countEvent(lastSendNanos);
         }
     }
 

@@ -2,10 +2,14 @@ package io.millrace.proxy.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.loop.PollRounds;
+import io.millrace.proxy.loop.RawHandle;
+import io.millrace.proxy.loop.Transport;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.loop.Workers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.TestTransport;
 import io.millrace.proxy.testing.UdpBackend;
 import io.netty.buffer.ByteBuf;
@@ -94,6 +98,58 @@ class UdpLinkIT {
                 next.close();
                 return null;
             });
+        }
+    }
+
+    @Test
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "only epoll workers batch events")
+    void eachDirectionOfAFlowCountsForEventBatchingAsASocketDoes() throws IOException {
+        worker.batchEvents(true);
+        try (UdpBackend peer = UdpBackend.start("peer")) {
+            Hearing hearing = new Hearing(null);
+            UdpLink link = connect(peer, hearing);
+            CountedEvents events = onWorker(() -> {
+                EpollShare share = EpollShare.of(worker);
+                CountedEvents counted = new CountedEvents(new CopyOnWriteArrayList<>());
+                share.rounds = counted;
+                return counted;
+            });
+            send(link, "a");
+            Await.until("the first response", () -> hearing.heard.size() == 1);
+            send(link, "b");
+            Await.until("the second response", () -> hearing.heard.size() == 2);
+
+            assertThat(events.predecessors()).containsExactly(0L, 1L, 1L, 2L);
+            onWorker(() -> {
+                link.close();
+                return null;
+            });
+        }
+    }
+
+    /** Numbers the events from 1, each in a round of its own, and notes which earlier one each is compared with. */
+    private record CountedEvents(List<Long> predecessors) implements PollRounds {
+        @Override
+        public long current() {
+            return predecessors.size();
+        }
+
+        @Override
+        public long countEvent(long previousNanos) {
+            predecessors.add(previousNanos);
+            return predecessors.size();
+        }
+
+        @Override
+        public void callInNext(RawHandle handle) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void runSoon(Runnable task) {
+            throw new UnsupportedOperationException();
         }
     }
 }
