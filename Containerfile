@@ -3,7 +3,7 @@ ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 
 RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends default-jre-headless \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends default-jre-headless tini \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 millrace \
     && useradd --uid 10001 --gid 10001 --home-dir /nonexistent --shell /usr/sbin/nologin millrace
@@ -21,5 +21,6 @@ VOLUME /var/lib/millrace
 # Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
 EXPOSE 8080
-ENTRYPOINT ["millrace"]
+# Process 1 must reap the children that the programs of checks and alarms leave behind, and Java does not.
+ENTRYPOINT ["tini", "-s", "--", "millrace"]
 CMD ["run", "/etc/millrace/millrace.yaml"]

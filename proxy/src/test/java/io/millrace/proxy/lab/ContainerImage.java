@@ -56,10 +56,14 @@ final class ContainerImage {
         }
     }
 
-    /** Runs the default command as the image's user, without capabilities and with only its volumes writable. */
+    /**
+     * Runs the default command as process 1 of a new PID namespace: as the image's user, without capabilities and with
+     * only its volumes writable. The result is the parent of that process.
+     */
     ChildProcess run(String notifySocket) throws IOException {
         String[] ids = user.split(":", 2);
-        return root.readOnlyShell(Shell.HOST, volumes.toArray(String[]::new))
+        return root.readOnlyShell(
+                        Shell.HOST.through("unshare", "--pid", "--kill-child"), volumes.toArray(String[]::new))
                 .through("setpriv", "--reuid=" + ids[0], "--regid=" + ids[1], "--clear-groups", "--bounding-set=-all")
                 .through("env", "NOTIFY_SOCKET=" + notifySocket)
                 .start(

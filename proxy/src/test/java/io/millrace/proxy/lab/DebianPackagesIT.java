@@ -3,6 +3,7 @@ package io.millrace.proxy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.NotifySocket;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -67,20 +68,35 @@ final class DebianPackagesIT {
     }
 
     @Test
-    void theContainerfileMakesANonRootImageThatRunsReadOnly() throws Exception {
+    void theContainerfileMakesANonRootImageThatRunsReadOnlyAndLeavesNoZombies() throws Exception {
         DebianRoot root = fresh.copyTo(directory.resolve("image"));
         ContainerImage image = ContainerImage.build(root, Packages.CHECKOUT);
         int port = FreePorts.next();
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
                 NotifySocket readiness = notifySocket(root)) {
-            root.write(CONFIG, Packages.configuration(port, backend));
+            root.write(CONFIG, """
+                    listeners: [ { name: web, bind: "127.0.0.1:%d", protocol: http, pool: app } ]
+                    pools: [ { name: app, endpoints: [ "%s" ], health-check: { type: tcp } } ]
+                    alarms:
+                      - { name: slow, on: endpoint-up, command: [ /bin/sh, -c, "(sleep 60 &); sleep 60 | cat" ], timeout: 2s, retries: 0 }
+                    """.formatted(port, backend.address()));
             try (ChildProcess container = image.run(NOTIFY)) {
                 assertThat(readiness.await(container::lines)).isEqualTo("READY=1");
                 assertThat(Packages.get(port)).isEqualTo("hello");
-                Packages.assertUnprivilegedWithNativeTransport(container);
+                ProcessHandle init = ProcessHandle.of(container.pid())
+                        .orElseThrow()
+                        .children()
+                        .findFirst()
+                        .orElseThrow();
+                container.awaitLine(line -> line.contains("alarm slow") && line.contains("timed out"));
+                Await.until(
+                        "no process is left of the pipeline",
+                        () -> init.descendants().count() == 1);
+                long node = init.children().findFirst().orElseThrow().pid();
+                Packages.assertUnprivilegedWithNativeTransport(node);
                 assertThat(root.file("/var/lib/millrace/lock")).exists();
-                Packages.assertUsesClassArchive(container, "/lib/archives");
-                container.signal("TERM");
+                Packages.assertUsesClassArchive(node, "/lib/archives");
+                assertThat(init.destroy()).isTrue();
                 assertThat(container.awaitExit()).isZero();
             }
         }
@@ -113,7 +129,7 @@ final class DebianPackagesIT {
         try (NotifySocket systemd = notifySocket(root);
                 ChildProcess service = new SystemdUnit(root).start(ownNetwork, NOTIFY)) {
             assertThat(systemd.await(service::lines)).isEqualTo("READY=1");
-            Packages.assertUsesClassArchive(service, "/var/cache/millrace");
+            Packages.assertUsesClassArchive(service.pid(), "/var/cache/millrace");
             Shell client = Shell.HOST.through("nsenter", "--net", "--target", Long.toString(service.pid()));
             assertThat(client.run("curl -sSi --noproxy '*' http://127.0.0.1:8080/"))
                     .startsWith("HTTP/1.1 50");
@@ -146,8 +162,8 @@ final class DebianPackagesIT {
                 ChildProcess service = unit.start(Shell.HOST, NOTIFY)) {
             assertThat(systemd.await(service::lines)).isEqualTo("READY=1");
             assertThat(Packages.get(port)).isEqualTo("first");
-            Packages.assertUnprivilegedWithNativeTransport(service);
-            Packages.assertUsesClassArchive(service, "/var/cache/millrace");
+            Packages.assertUnprivilegedWithNativeTransport(service.pid());
+            Packages.assertUsesClassArchive(service.pid(), "/var/cache/millrace");
 
             root.write(CONFIG, Packages.configuration(port, second).replace("protocol", "protocl"));
             Shell.Result refused = unit.reload(service);

@@ -36,17 +36,17 @@ final class Packages {
     }
 
     /** Asserts that the process is not root, and has loaded Netty's native library from the package. */
-    static void assertUnprivilegedWithNativeTransport(ChildProcess millrace) throws IOException {
+    static void assertUnprivilegedWithNativeTransport(long millrace) throws IOException {
         assertThat(procFile(millrace, "status")).containsPattern("Uid:\t[1-9]");
         assertThat(procFile(millrace, "maps")).contains("/lib/native/libnetty_transport_native_");
     }
 
     /** Asserts that the JVM accepted a class archive from {@code directory}; it unmaps one that does not fit. */
-    static void assertUsesClassArchive(ChildProcess millrace, String directory) throws IOException {
+    static void assertUsesClassArchive(long millrace, String directory) throws IOException {
         assertThat(procFile(millrace, "maps")).contains(directory + "/");
     }
 
-    private static String procFile(ChildProcess process, String name) throws IOException {
-        return Files.readString(Path.of("/proc/" + process.pid(), name));
+    private static String procFile(long pid, String name) throws IOException {
+        return Files.readString(Path.of("/proc/" + pid, name));
     }
 }

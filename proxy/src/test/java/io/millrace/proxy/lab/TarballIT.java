@@ -49,7 +49,7 @@ final class TarballIT {
             try (ChildProcess millrace = nobody.start("exec \"$1\" run \"$2\"", link, file)) {
                 assertThat(readiness.await(millrace::lines)).isEqualTo("READY=1");
                 assertThat(Packages.get(port)).isEqualTo("hello");
-                Packages.assertUnprivilegedWithNativeTransport(millrace);
+                Packages.assertUnprivilegedWithNativeTransport(millrace.pid());
             }
         }
     }
