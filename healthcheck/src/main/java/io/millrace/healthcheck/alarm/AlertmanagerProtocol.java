@@ -25,10 +25,13 @@ record AlertmanagerProtocol(String node, InstantSource wallClock) implements Web
 
     private static final Pattern UNDERSCORE = Pattern.compile("_");
 
+    /** Appends the API's path to a base URL, which may have a path prefix. A complete URL stays as it is. */
     @Override
     public URI url(URI configured) {
-        boolean base = configured.getRawPath().length() <= 1 && configured.getRawQuery() == null;
-        return base ? configured.resolve("/api/v2/alerts") : configured;
+        String base = configured.toString().replaceFirst("/+$", "");
+        boolean complete =
+                configured.getRawQuery() != null || configured.getRawPath().matches(".*/v[0-9]+/alerts/?");
+        return complete ? configured : URI.create(base + "/api/v2/alerts");
     }
 
     @Override

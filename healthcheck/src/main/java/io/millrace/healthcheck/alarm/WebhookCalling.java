@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.alarm;
 
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -36,6 +37,7 @@ final class WebhookCalling implements Calling {
                 .header("Content-Type", "application/json")
                 .header("User-Agent", "millrace-alarm")
                 .POST(HttpRequest.BodyPublishers.ofString(body));
+        EnvironmentProxy.headers(webhook.url()).forEach(request::setHeader);
         try {
             webhook.headers().forEach(request::setHeader);
         } catch (IllegalArgumentException quotesTheValue) {
@@ -47,7 +49,7 @@ final class WebhookCalling implements Calling {
         exchange.whenComplete((response, failure) -> answer.accept(
                 failure == null
                         ? protocol.judge(response.statusCode(), response.headers(), response.body())
-                        : Answer.later(reason(failure))));
+                        : Answer.later(reason(failure) + EnvironmentProxy.describe(webhook.url()))));
         return () -> exchange.cancel(true);
     }
 

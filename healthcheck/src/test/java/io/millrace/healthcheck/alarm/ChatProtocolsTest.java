@@ -23,6 +23,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChatProtocolsTest {
 
@@ -109,5 +111,19 @@ class ChatProtocolsTest {
         hook.onTransition(Transitions.down(2));
         thread.move(SECONDS.toNanos(60));
         assertThat(callSeconds).containsExactly(0L, 30L, 31L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://am:9093, http://am:9093/api/v2/alerts",
+        "http://am/, http://am/api/v2/alerts",
+        "https://ops/alertmanager, https://ops/alertmanager/api/v2/alerts",
+        "https://ops/a%20b/alerts/, https://ops/a%20b/alerts/api/v2/alerts",
+        "https://ops/am/api/v2/alerts, https://ops/am/api/v2/alerts",
+        "https://ops/hook?, https://ops/hook?"
+    })
+    void theAlertmanagerApiIsAppendedToABaseUrl(URI configured, URI called) {
+        assertThat(new AlertmanagerProtocol("lb-1", () -> Instant.EPOCH).url(configured))
+                .isEqualTo(called);
     }
 }

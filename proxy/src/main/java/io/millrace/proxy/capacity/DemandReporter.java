@@ -1,5 +1,6 @@
 package io.millrace.proxy.capacity;
 
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.config.DemandReportConfig;
 import io.millrace.proxy.config.Workload;
 import java.io.IOException;
@@ -81,11 +82,12 @@ public final class DemandReporter {
                 load.connections(),
                 load.bandwidth(),
                 VALIDITY.toSeconds());
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        admin.resolve("/gtm/pools/" + config.addressPool() + "/demand"))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(
+                        admin.toString().replaceFirst("/+$", "") + "/gtm/pools/" + config.addressPool() + "/demand"))
                 .timeout(VALIDITY)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body));
+        EnvironmentProxy.headers(admin).forEach(request::setHeader);
         config.headers().byName().forEach(request::setHeader);
         var unused = client().sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
                 .whenComplete((response, failure) -> {
@@ -114,7 +116,12 @@ public final class DemandReporter {
             return;
         }
         if (problem != null && failing.add(admin)) {
-            LOG.warn("cannot report the demand of address pool {} to {}: {}", config.addressPool(), admin, problem);
+            LOG.warn(
+                    "cannot report the demand of address pool {} to {}{}: {}",
+                    config.addressPool(),
+                    admin,
+                    EnvironmentProxy.describe(admin),
+                    problem);
         } else if (problem == null && failing.remove(admin)) {
             LOG.info("reporting the demand of address pool {} to {} again", config.addressPool(), admin);
         }

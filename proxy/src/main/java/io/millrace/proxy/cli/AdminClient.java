@@ -3,6 +3,7 @@ package io.millrace.proxy.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -108,6 +109,7 @@ final class AdminClient {
 
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path));
+        EnvironmentProxy.headers(node).forEach(request::header);
         return tokenOrNull == null ? request : request.header("Authorization", "Bearer " + tokenOrNull);
     }
 
@@ -122,19 +124,20 @@ final class AdminClient {
     }
 
     private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler) throws CommandFailure {
+        String where = node + EnvironmentProxy.describe(node);
         try {
             return http.send(request, handler);
         } catch (ConnectException refused) {
-            throw CommandFailure.failed("nobody answers at " + node
+            throw CommandFailure.failed("nobody answers at " + where
                     + " (expected: a running node with an `admin` section; --address names another)");
         } catch (HttpTimeoutException late) {
-            throw CommandFailure.failed("no answer from " + node + " in time (is the machine up, and the port open?)");
+            throw CommandFailure.failed("no answer from " + where + " in time (is the machine up, and the port open?)");
         } catch (SSLException distrust) {
-            throw CommandFailure.failed("no TLS with " + node + ": " + distrust.getMessage()
+            throw CommandFailure.failed("no TLS with " + where + ": " + distrust.getMessage()
                     + " (expected: its authority in --ca, and --certificate where it asks for one)");
         } catch (IOException broken) {
             throw CommandFailure.failed(
-                    "no answer from " + node + ": " + broken.getMessage() + " (does it want https://?)");
+                    "no answer from " + where + ": " + broken.getMessage() + " (does it want https://?)");
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw CommandFailure.failed("stopped");

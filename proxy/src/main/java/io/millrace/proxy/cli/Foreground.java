@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
@@ -60,6 +61,7 @@ final class Foreground {
         try {
             LOG.info("{}; {}", String.join(", ", Versions.lines()), read.text().file());
             read.warnings().forEach(warning -> LOG.warn("{}", warning));
+            EnvironmentProxy.problems().forEach(problem -> LOG.warn("{}", problem));
             Orders orders = new Orders();
             Signals.obey(orders, Foreground::leaveAtOnce);
             rehearse(read.config());

@@ -84,9 +84,10 @@ final class DemandReportSpec {
                 .filter(pool -> !known.contains(pool.value()))
                 .forEach(pool -> reading.refuse(pool.spot(), Refused.unknown("pool", known), pool.value()));
         for (Located<URI> url : CrossChecks.present(report.items(TO))) {
-            if (url.value().getRawPath().length() > 1 || url.value().getRawQuery() != null) {
+            if (url.value().getRawQuery() != null) {
                 reading.refuse(
-                        url.spot(), "URL with a path or query (expected: http://HOST:PORT or https://HOST:PORT)");
+                        url.spot(),
+                        "URL with a query (expected: http://HOST:PORT or https://HOST:PORT, with or without a path prefix)");
             }
         }
         if (!report.says(TO) && !root.says(ConfigSpec.CLUSTER) && reading.clean()) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.otlp;
 
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.config.OtlpConfig;
 import io.millrace.proxy.loop.NanoClock;
 import io.millrace.proxy.loop.Rounds;
@@ -42,7 +43,7 @@ final class Push {
 
     Push(String what, OtlpConfig to, CallCounters calls, Export export) {
         this.what = what;
-        this.host = to.url().getHost();
+        this.host = to.url().getHost() + EnvironmentProxy.describe(to.url());
         this.calls = calls;
         this.export = export;
         this.rounds = new Rounds(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Alerts in Debian's Alertmanager, on loopback and without clustering. */
+/** Alerts in Debian's Alertmanager, on loopback, under a path prefix and without clustering. */
 @Tag("lab")
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_DOWN", "FAILOVER"})
@@ -58,6 +58,7 @@ class AlertmanagerIT {
                         "--config.file=" + config,
                         "--storage.path=" + directory,
                         "--web.listen-address=127.0.0.1:" + port,
+                        "--web.route-prefix=/am",
                         "--cluster.listen-address=")
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -75,7 +76,7 @@ class AlertmanagerIT {
     private Set<String> firing() {
         try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
             Set<String> alerts = new TreeSet<>();
-            String json = client.exchange("GET /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            String json = client.exchange("GET /am/api/v2/alerts HTTP/1.1\r\nHost: localhost\r\n\r\n")
                     .text();
             for (JsonNode alert : MAPPER.readTree(json)) {
                 alerts.add((alert.at("/labels/alertname").asText() + " "
@@ -101,7 +102,7 @@ class AlertmanagerIT {
                         Setup.zone("a", "primary", primary),
                         Setup.zone("b", "backup", backup))
                 + "alarms: [ { name: am, on: [ endpoint-down, failover ], format: alertmanager, rate-limit: 600,"
-                + " webhook: \"http://127.0.0.1:" + port + "\" } ]\n";
+                + " webhook: \"http://127.0.0.1:" + port + "/am\" } ]\n";
     }
 
     @Test

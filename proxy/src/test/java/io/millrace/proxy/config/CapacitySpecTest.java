@@ -126,7 +126,7 @@ class CapacitySpecTest {
             delimiter = '|',
             value = {
                 "{ address-pool: east } | no traffic manager gets this report",
-                "{ address-pool: east, to: 'http://192.0.2.53:9900/status' } | URL with a path",
+                "{ address-pool: east, to: 'http://192.0.2.53:9900/status?a' } | URL with a query",
                 "{ address-pool: east, to: 'http://192.0.2.53:9900', pools: [ wbe ] } | unknown pool",
                 "{ address-pool: east, to: 'http://192.0.2.53:9900', token-file: missing } | no such file"
             })
