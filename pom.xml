@@ -44,7 +44,6 @@
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <maxmind-db.version>4.2.0</maxmind-db.version>
     <re2j.version>1.8</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.22.1</commons-codec.version>
@@ -195,11 +194,6 @@
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>${dnsjava.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.maxmind.db</groupId>
-        <artifactId>maxmind-db</artifactId>
-        <version>${maxmind-db.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -66,6 +66,11 @@ public final class GeoFile {
         }
     }
 
+    /** This content of the file is refused, and the data of {@code old} stays in use. */
+    GeoFile refused(GeoFile old, String why) {
+        return new GeoFile(path, stamp, old.data, old.loadedAt, why);
+    }
+
     public Path path() {
         return path;
     }

@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** The AS number, country and continent of every address, as far as they are known. */
+/** The AS number, country and continent of every address, as far as they are known. Methods that make new data may throw {@link GeoHeap.FullException}. */
 @NullMarked
 public final class GeoData {
 

@@ -113,7 +113,7 @@ final class RangeTable {
 
         private final Deque<Open> enclosing = new ArrayDeque<>();
         private long[] highs = new long[4];
-        private long[] lows = new long[4];
+        private long @Nullable [] lows;
         private int[] values = new int[4];
         private int size;
 
@@ -135,11 +135,15 @@ final class RangeTable {
 
         RangeTable build() {
             closeBefore(-1, -1);
-            boolean needsLows = Arrays.stream(lows, 0, size).anyMatch(low -> low != 0);
-            return new RangeTable(
-                    Arrays.copyOf(highs, size),
-                    needsLows ? Arrays.copyOf(lows, size) : null,
-                    Arrays.copyOf(values, size));
+            resize(size);
+            return new RangeTable(highs, lows, values);
+        }
+
+        private void resize(int capacity) {
+            GeoHeap.require((long) capacity * (Long.BYTES + Integer.BYTES + (lows == null ? 0 : Long.BYTES)));
+            highs = Arrays.copyOf(highs, capacity);
+            lows = lows == null ? null : Arrays.copyOf(lows, capacity);
+            values = Arrays.copyOf(values, capacity);
         }
 
         private void closeBefore(long high, long low) {
@@ -154,7 +158,7 @@ final class RangeTable {
         }
 
         private void startRange(long high, long low, int value) {
-            int order = size == 0 ? -1 : compare(highs[size - 1], lows[size - 1], high, low);
+            int order = size == 0 ? -1 : compare(highs[size - 1], lows == null ? 0 : lows[size - 1], high, low);
             if (order > 0) {
                 throw new IllegalArgumentException("networks are out of order");
             }
@@ -165,12 +169,16 @@ final class RangeTable {
                 return;
             }
             if (size == highs.length) {
-                highs = Arrays.copyOf(highs, size * 2);
-                lows = Arrays.copyOf(lows, size * 2);
-                values = Arrays.copyOf(values, size * 2);
+                resize(size + size / 4 + 4);
+            }
+            if (lows == null && low != 0) {
+                GeoHeap.require((long) highs.length * Long.BYTES);
+                lows = new long[highs.length];
             }
             highs[size] = high;
-            lows[size] = low;
+            if (lows != null) {
+                lows[size] = low;
+            }
             values[size++] = value;
         }
     }

@@ -15,9 +15,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MmdbFileTest {
     @TempDir
@@ -56,6 +59,25 @@ final class MmdbFileTest {
         assertThat(data.locate(ip("2001:db8:1::1"))).hasToString("[asn:4134, country:CN, continent:AS]");
         assertThat(data.locate(ip("192.0.3.0"))).isEmpty();
         assertThat(data.locate(ip("2001:db9::"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24, 3000", "32, 600000", "28, 17000000"})
+    void readsEachSizeOfTreeRecordsAndPointers(int recordBits, int offset) throws IOException {
+        GeoData data = MmdbFile.read(new MmdbWriter()
+                .recordBits(recordBits)
+                .add("192.0.2.0/25", Map.of("country_code", "DE"))
+                .add("198.51.100.128/25", Map.of("country_code", "US"))
+                .skip(offset)
+                .add("192.0.2.128/25", Map.of("comment", "x".repeat(200), "country", Map.of("iso_code", "SG")))
+                .add("198.51.100.0/25", Map.of("country_code", "BR"))
+                .add("2001:db8::80/121", Map.of("country_code", "CN"))
+                .write(directory.resolve("geo.mmdb")));
+
+        assertThat(Stream.of("192.0.2.1", "192.0.2.200", "198.51.100.1", "198.51.100.200", "2001:db8::ff"))
+                .map(address -> data.locate(ip(address)).get(0).toString())
+                .containsExactly("country:DE", "country:SG", "country:BR", "country:US", "country:CN");
+        assertThat(data.locate(ip("2001:db8::7f"))).isEmpty();
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes small MaxMind DB files: an IPv6 tree of 24-bit records, with IPv4 under ::/96 and aliased at ::ffff:0:0/96. */
+/** Writes small MaxMind DB files: an IPv6 tree with IPv4 under ::/96 and aliased at ::ffff:0:0/96. */
 public final class MmdbWriter {
     private static final int EMPTY = 0;
 
@@ -24,6 +24,20 @@ public final class MmdbWriter {
     private final List<int[]> nodes = new ArrayList<>(List.<int[]>of(new int[2]));
 
     private final ByteArrayOutputStream data = new ByteArrayOutputStream();
+
+    private int recordBits = 24;
+
+    /** Sets the size of the tree's records: 24, 28 or 32. */
+    public MmdbWriter recordBits(int bits) {
+        recordBits = bits;
+        return this;
+    }
+
+    /** Leaves unused bytes in the data section, so that later records have large offsets. */
+    public MmdbWriter skip(int bytes) {
+        data.writeBytes(new byte[bytes]);
+        return this;
+    }
 
     /** Adds a network that overlaps no earlier one. Values are maps, lists, strings, Integers (uint32) and so on. */
     public MmdbWriter add(String cidr, Map<String, ?> record) {
@@ -74,10 +88,12 @@ public final class MmdbWriter {
         link(mapped, 96, walk(new byte[16], 96));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (int[] node : nodes) {
-            for (int record : node) {
-                int value = record > 0 ? record : record == EMPTY ? nodes.size() : nodes.size() + 16 - 1 - record;
-                out.write(ByteBuffer.allocate(4).putInt(value).array(), 1, 3);
+            long left = pointer(node[0]);
+            long right = pointer(node[1]);
+            if (recordBits == 28) {
+                left = ((left & 0xffffff) << 4) | (left >> 24);
             }
+            number((left << recordBits) | right, recordBits / 4, out);
         }
         out.writeBytes(new byte[16]);
         out.writeBytes(data.toByteArray());
@@ -101,9 +117,17 @@ public final class MmdbWriter {
                         "node_count",
                         nodes.size(),
                         "record_size",
-                        (short) 24),
+                        (short) recordBits),
                 out);
         return out.toByteArray();
+    }
+
+    private int pointer(int record) {
+        return record > 0 ? record : record == EMPTY ? nodes.size() : nodes.size() + 16 - 1 - record;
+    }
+
+    private static void number(long value, int bytes, ByteArrayOutputStream out) {
+        out.write(ByteBuffer.allocate(8).putLong(value).array(), 8 - bytes, bytes);
     }
 
     /** Replaces the file in one step, as a database updater does. */
@@ -116,8 +140,14 @@ public final class MmdbWriter {
         if (value instanceof String text) {
             bytes(2, text.getBytes(StandardCharsets.UTF_8), out);
         } else if (value instanceof Pointer pointer) {
-            out.write(0x38);
-            out.writeBytes(ByteBuffer.allocate(4).putInt(pointer.offset()).array());
+            int offset = pointer.offset();
+            if (offset < 2048) {
+                number(0x2000 | offset, 2, out);
+            } else if (offset < 526_336) {
+                number(0x280000 | (offset - 2048), 3, out);
+            } else {
+                number(0x30000000 | (offset - 526_336), 4, out);
+            }
         } else if (value instanceof Short number) {
             bytes(5, ByteBuffer.allocate(2).putShort(number).array(), out);
         } else if (value instanceof Integer number) {

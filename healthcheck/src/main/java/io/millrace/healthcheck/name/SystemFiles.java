@@ -2,7 +2,8 @@ package io.millrace.healthcheck.name;
 
 import io.netty.resolver.HostsFileEntriesProvider;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,12 @@ import org.slf4j.LoggerFactory;
 final class SystemFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
 
+    /** Block lists make hosts files huge. Their entries take ten times their text or more, and twice that at a reload. */
+    private static final int MAX_HOSTS_BYTES =
+            (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+    private static final int MAX_RESOLV_CONF_BYTES = 64 << 10;
+
     private record Version(
             FileTime modified, long size, @Nullable Object fileKey) {
         static final Version MISSING = new Version(FileTime.fromMillis(0), -1, null);
@@ -32,6 +39,7 @@ final class SystemFiles {
 
     private final Path resolvConf;
     private final Path hosts;
+    private final int maxHostsBytes;
     private List<Version> versionsRead = List.of();
     private SystemNames content = new SystemNames(SystemNames.serversIn(List.of()), List.of(), Map.of(), Map.of());
 
@@ -40,6 +48,11 @@ final class SystemFiles {
     }
 
     SystemFiles(Path resolvConf, Path hosts) {
+        this(resolvConf, hosts, MAX_HOSTS_BYTES);
+    }
+
+    SystemFiles(Path resolvConf, Path hosts, int maxHostsBytes) {
+        this.maxHostsBytes = maxHostsBytes;
         this.resolvConf = resolvConf;
         this.hosts = hosts;
     }
@@ -51,13 +64,10 @@ final class SystemFiles {
 
     SystemNames read() {
         List<Version> versions = versions();
-        try (Reader hostLines = isReadableFile(hosts)
-                ? Files.newBufferedReader(hosts, StandardCharsets.ISO_8859_1)
-                : Reader.nullReader()) {
-            HostsFileEntriesProvider entries = HostsFileEntriesProvider.parser().parse(hostLines);
-            List<String> lines = isReadableFile(resolvConf)
-                    ? Files.readAllLines(resolvConf, StandardCharsets.ISO_8859_1)
-                    : List.of();
+        try {
+            HostsFileEntriesProvider entries =
+                    HostsFileEntriesProvider.parser().parse(new StringReader(text(hosts, maxHostsBytes)));
+            List<String> lines = text(resolvConf, MAX_RESOLV_CONF_BYTES).lines().toList();
             content = new SystemNames(
                     SystemNames.serversIn(lines),
                     SearchList.domainsIn(lines),
@@ -68,6 +78,21 @@ final class SystemFiles {
             LOG.debug("cannot read {} or {}", resolvConf, hosts, e);
         }
         return content;
+    }
+
+    /** The whole lines within the first {@code maxBytes}. */
+    private static String text(Path file, int maxBytes) throws IOException {
+        if (!isReadableFile(file)) {
+            return "";
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            String text = new String(in.readNBytes(maxBytes), StandardCharsets.ISO_8859_1);
+            if (in.read() < 0) {
+                return text;
+            }
+            LOG.warn("{} is too large; only its first {} KiB are used", file, maxBytes >> 10);
+            return text.substring(0, text.lastIndexOf('\n') + 1);
+        }
     }
 
     private static boolean isReadableFile(Path file) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  * and does not end a running node at a reload.
  */
 @NullMarked
-final class FileLimits {
+public final class FileLimits {
     static final int MAX_MEBIBYTES = 32;
     static final int MAX_NODES = 2_000_000;
 
@@ -16,6 +16,9 @@ final class FileLimits {
 
     /** The text is held as bytes, as a string and, briefly, as chars; beside it are the nodes and the active state. */
     private static final int HEAP_PER_BYTE = 12;
+
+    /** The objects take some 15 times their text, and a reload holds the old ones too. */
+    private static final int HEAP_PER_LIST_BYTE = 64;
 
     private static final int HEAP_PER_NODE = 160;
     private static final long HEAP = Runtime.getRuntime().maxMemory();
@@ -29,6 +32,11 @@ final class FileLimits {
     /** The most keys, values and aliases as written. */
     static int nodes() {
         return (int) Math.min(MAX_NODES, Math.max(Reading.MAX_VALUES, HEAP / HEAP_PER_NODE / 10_000 * 10_000));
+    }
+
+    /** The size limit of a file that is parsed into many small objects, such as users or revoked certificates. */
+    public static int listKibibytes(int ceiling) {
+        return (int) Math.min(ceiling, (HEAP / HEAP_PER_LIST_BYTE) >> 10);
     }
 
     static String tooManyBytes() {

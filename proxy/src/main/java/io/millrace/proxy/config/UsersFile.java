@@ -1,10 +1,13 @@
 package io.millrace.proxy.config;
 
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,27 +19,38 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record UsersFile(Path path, Map<String, PasswordHash> users, List<PasswordHash> hashes, List<String> problems) {
-    private static final int MAX_KIBIBYTES = 4096;
+    private static final int MAX_KIBIBYTES = FileLimits.listKibibytes(4096);
     private static final int MAX_PROBLEMS = 5;
+
+    /** Every route that names a file reads it. They share the result, or the heap would hold a copy for each. */
+    private static final Map<UsersFile, WeakReference<UsersFile>> IN_USE = new WeakHashMap<>();
 
     /** Blocks on the disk. */
     public static UsersFile read(Path path) {
         try {
-            return parse(path, SecretFileType.text(path, MAX_KIBIBYTES));
+            return shared(parse(path, SecretFileType.text(path, MAX_KIBIBYTES)));
         } catch (IllegalArgumentException unreadable) {
             return new UsersFile(path, Map.of(), List.of(), List.of(String.valueOf(unreadable.getMessage())));
+        }
+    }
+
+    private static UsersFile shared(UsersFile read) {
+        synchronized (IN_USE) {
+            UsersFile known = IN_USE.computeIfAbsent(read, WeakReference::new).get();
+            return known == null ? read : known;
         }
     }
 
     static UsersFile parse(Path path, String text) {
         Map<String, PasswordHash> users = new LinkedHashMap<>();
         List<String> problems = new ArrayList<>();
-        List<String> lines = text.lines().map(String::strip).toList();
-        for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).isEmpty() || lines.get(i).startsWith("#")) {
+        Iterator<String> lines = text.lines().iterator();
+        for (int number = 1; lines.hasNext(); number++) {
+            String line = lines.next().strip();
+            if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
-            String[] parts = lines.get(i).split(":", 3);
+            String[] parts = line.split(":", 3);
             String user = parts[0];
             PasswordHash hash = parts.length < 2 ? null : PasswordHash.parse(parts[1]);
             String problem = null;
@@ -50,7 +64,7 @@ public record UsersFile(Path path, Map<String, PasswordHash> users, List<Passwor
                 problem = "duplicate user " + Refused.quoted(user) + " (expected: one line for each user)";
             }
             if (problem != null && problems.size() < MAX_PROBLEMS) {
-                problems.add("line " + (i + 1) + ": " + problem);
+                problems.add("line " + number + ": " + problem);
             }
         }
         return new UsersFile(path, users, List.copyOf(users.values()), List.copyOf(problems));

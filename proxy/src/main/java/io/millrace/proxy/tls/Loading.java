@@ -2,6 +2,7 @@ package io.millrace.proxy.tls;
 
 import io.millrace.proxy.config.CertificateFiles;
 import io.millrace.proxy.config.ConfigProblem;
+import io.millrace.proxy.config.FileLimits;
 import io.millrace.proxy.config.FileRef;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,12 +21,12 @@ import java.util.Set;
  * One pass over the files that a part of the configuration names: their contents, how they looked when they were read, and
  * what is wrong with them.
  *
- * <p>Threading: one thread. Limits: {@value #MAX_BYTES} bytes of a file. Errors: problems, in the order in which they were found.
+ * <p>Threading: one thread. Limits: {@link #MAX_BYTES} bytes of a file. Errors: problems, in the order in which they were found.
  */
 public final class Loading {
 
-    /** More than the largest lists of revoked certificates that are served to the public. */
-    private static final int MAX_BYTES = 32 << 20;
+    /** More than the largest lists of revoked certificates that are served to the public, unless the heap is small. */
+    private static final int MAX_BYTES = FileLimits.listKibibytes(32 << 10) << 10;
 
     private static final Set<PosixFilePermission> OF_OTHERS =
             Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
@@ -131,7 +132,8 @@ public final class Loading {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
-                throw new MaterialException("it is too large (expected: at most " + (MAX_BYTES >> 20) + " MiB)");
+                throw new MaterialException("it is too large (expected: at most " + (MAX_BYTES >> 10)
+                        + " KiB; a larger Java heap allows up to 32 MiB)");
             }
             return bytes;
         } catch (NoSuchFileException e) {

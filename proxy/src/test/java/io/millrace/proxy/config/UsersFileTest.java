@@ -3,9 +3,12 @@ package io.millrace.proxy.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,5 +67,15 @@ final class UsersFileTest {
             assertThat(file.size() + file.problems().size()).isEqualTo(1);
             assertThat(file.hashes()).noneMatch(parsed -> parsed.matches("other".getBytes(UTF_8)));
         }
+    }
+
+    @Test
+    void routesShareOneCopyOfAFileUntilItChanges(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("htpasswd"), "ann:" + BCRYPT);
+        UsersFile first = UsersFile.read(file);
+        assertThat(UsersFile.read(file)).isSameAs(first);
+
+        Files.writeString(file, "bob:" + BCRYPT);
+        assertThat(UsersFile.read(file).users()).containsOnlyKeys("bob");
     }
 }
