@@ -1,11 +1,13 @@
 package io.millrace.gtm.manager;
 
 import io.millrace.gtm.answer.AddressHealth;
+import io.millrace.gtm.manager.TrafficEvent.Kind;
 import io.millrace.gtm.model.AddressId;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.PoolAddress;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.probe.Prober;
+import io.millrace.healthcheck.schedule.BlockedChecks;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.Checker;
 import io.millrace.healthcheck.schedule.CheckerCounts;
@@ -17,18 +19,21 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs the health checks of all pool addresses and keeps this node's own results. Addresses with equal checks share
- * one probe. Runs on the event loop, except for {@link #counts}.
+ * one probe. Runs on the event loop, except for {@link #counts} and {@link #blocked}.
  */
 @NullMarked
 final class AddressChecks implements Checker.Listener {
     private final Checker checker;
+    private final LongSupplier nanoClock;
     private final DrillLayer drill;
     private final Runnable onChange;
+    private final BlockedChecks blocked;
     private Map<Check, List<AddressId>> users = Map.of();
     private Map<AddressId, AddressHealth> results = new HashMap<>();
 
@@ -39,10 +44,16 @@ final class AddressChecks implements Checker.Listener {
             long seed,
             int maxInFlight,
             DrillLayer drill,
-            Runnable onChange) {
+            Runnable onChange,
+            Consumer<TrafficEvent> events) {
         this.checker = new Checker(loop, prober, nanoClock, seed, maxInFlight, this);
         this.drill = drill;
         this.onChange = onChange;
+        this.nanoClock = nanoClock;
+        this.blocked = new BlockedChecks((pool, reason) -> events.accept(
+                reason == null
+                        ? new TrafficEvent(Kind.CHECK_RESUMED, pool, pool, "unchecked", "checked", List.of())
+                        : new TrafficEvent(Kind.CHECK_BLOCKED, pool, pool, "checked", "unchecked", List.of(reason))));
     }
 
     /** Checks these pools from now on. An address keeps its result, even if its check changes. */
@@ -69,6 +80,8 @@ final class AddressChecks implements Checker.Listener {
         wanted.keySet().forEach(check -> checker.startAtOnce(check, 0));
         users = nextUsers;
         results = nextResults;
+        blocked.retain((pool, check) -> users.getOrDefault(check, List.of()).stream()
+                .anyMatch(id -> id.pool().equals(pool)));
     }
 
     private AddressHealth firstResult(List<AddressId> ids) {
@@ -83,6 +96,9 @@ final class AddressChecks implements Checker.Listener {
 
     @Override
     public void onResult(Check check, ProbeResult result, long startedNanos) {
+        for (AddressId id : users.getOrDefault(check, List.of())) {
+            blocked.onResult(id.pool(), check, result, nanoClock.getAsLong());
+        }
         if (!drill.active()) {
             return;
         }
@@ -120,6 +136,10 @@ final class AddressChecks implements Checker.Listener {
     /** A copy of the results of all addresses that have a check. */
     Map<AddressId, AddressHealth> results() {
         return Collections.unmodifiableMap(new HashMap<>(results));
+    }
+
+    Map<String, String> blocked() {
+        return blocked.reasons();
     }
 
     CheckerCounts counts() {

@@ -44,7 +44,10 @@ public record TrafficEvent(
         OVERRIDE_ENDED,
         GEOIP_RELOADED,
         /** A GeoIP file changed and cannot be used. Its previous data stays in use. */
-        GEOIP_FAILED
+        GEOIP_FAILED,
+        /** This process cannot run a health check of the address pool. */
+        CHECK_BLOCKED,
+        CHECK_RESUMED
     }
 
     public TrafficEvent {

@@ -10,6 +10,7 @@ import io.millrace.gtm.model.PoolRole;
 import io.millrace.gtm.model.TrafficConfig;
 import io.millrace.gtm.model.TrafficOverride;
 import io.millrace.gtm.source.GeoData;
+import io.millrace.gtm.source.GeoHeap;
 import io.millrace.gtm.zone.ServiceResolver;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.name.Names;
@@ -71,6 +72,10 @@ public final class TrafficManager implements AutoCloseable {
     private final DrillLayer drill = new DrillLayer();
     private final Decider decider;
     private final List<Consumer<List<TrafficEvent>>> listeners = new CopyOnWriteArrayList<>();
+
+    /** Keeps a reload and the watcher from reading a changed file at once, which would take twice the memory. */
+    private final Object geoReading = new Object();
+
     private @Nullable ScheduledExecutorService watcher;
     private volatile boolean closed;
 
@@ -107,16 +112,21 @@ public final class TrafficManager implements AutoCloseable {
         names = new Names(wire, nanoClock, seed, new HostNameLog());
         resolvingProber = new ResolvingProber(loop, prober, names::known);
         checks = new AddressChecks(
-                loop, resolvingProber, nanoClock, seed, maxProbesInFlight, drill, this::onCheckResult);
+                loop,
+                resolvingProber,
+                nanoClock,
+                seed,
+                maxProbesInFlight,
+                drill,
+                this::onCheckResult,
+                event -> publish(List.of(event)));
         Generation empty =
                 new Generation(AnswerTable.of(new Catalog(EMPTY), GeoData.NONE, Conditions.NONE), List.of(), Map.of());
-        decider = new Decider(
-                loop,
-                nanoClock,
-                empty,
-                checks::results,
-                drill,
-                events -> listeners.forEach(each -> each.accept(events)));
+        decider = new Decider(loop, nanoClock, empty, checks::results, drill, this::publish);
+    }
+
+    private void publish(List<TrafficEvent> events) {
+        listeners.forEach(each -> each.accept(events));
     }
 
     private void onCheckResult() {
@@ -149,13 +159,21 @@ public final class TrafficManager implements AutoCloseable {
      * @throws IllegalArgumentException if the configuration contradicts itself
      */
     public Prepared prepare(TrafficConfig config) throws IOException {
-        List<GeoFile> files = new ArrayList<>();
-        for (Path path : config.geoFiles()) {
-            files.add(load(path));
+        synchronized (geoReading) {
+            List<GeoFile> files = new ArrayList<>();
+            for (Path path : config.geoFiles()) {
+                files.add(load(path));
+            }
+            try {
+                AnswerTable table = AnswerTable.of(
+                        new Catalog(config),
+                        GeoFile.merge(files),
+                        status().table().conditions());
+                return new Prepared(new Generation(table, List.copyOf(files), decider.generation().answers));
+            } catch (GeoHeap.FullException e) {
+                throw new IOException(e.getMessage(), e);
+            }
         }
-        AnswerTable table = AnswerTable.of(
-                new Catalog(config), GeoFile.merge(files), status().table().conditions());
-        return new Prepared(new Generation(table, List.copyOf(files), decider.generation().answers));
     }
 
     private GeoFile load(Path path) throws IOException {
@@ -195,21 +213,44 @@ public final class TrafficManager implements AutoCloseable {
     void checkFiles() {
         try {
             names.checkSystemFiles();
-            Generation active = decider.generation();
-            List<GeoFile> before = active.geoFiles;
-            List<GeoFile> after = before.stream()
-                    .map(file -> file.refreshed(wallClock.instant()))
-                    .toList();
-            if (!after.equals(before)) {
-                AnswerTable table = active.table.with(GeoFile.merge(after));
-                onLoop(() -> {
-                    decider.replaceGeo(active, after, table);
-                    return true;
-                });
+            synchronized (geoReading) {
+                reloadGeoFiles();
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("reloading the files of the traffic manager failed", e);
         }
+    }
+
+    private void reloadGeoFiles() {
+        Generation active = decider.generation();
+        List<GeoFile> before = active.geoFiles;
+        List<GeoFile> after =
+                before.stream().map(file -> file.refreshed(wallClock.instant())).toList();
+        if (after.equals(before)) {
+            return;
+        }
+        try {
+            replaceGeo(active, after, active.table.with(GeoFile.merge(after)));
+        } catch (GeoHeap.FullException e) {
+            List<GeoFile> kept = new ArrayList<>();
+            for (int i = 0; i < before.size(); i++) {
+                GeoFile old = before.get(i);
+                kept.add(after.get(i).equals(old) ? old : after.get(i).refused(old, String.valueOf(e.getMessage())));
+            }
+            replaceGeo(active, List.copyOf(kept), active.table);
+        }
+    }
+
+    private void replaceGeo(Generation owner, List<GeoFile> files, AnswerTable table) {
+        onLoop(() -> {
+            decider.replaceGeo(owner, files, table);
+            return true;
+        });
+    }
+
+    /** The address pools with a check that this process cannot run, each with the reason. */
+    public Map<String, String> blockedChecks() {
+        return checks.blocked();
     }
 
     /** The latest snapshot. It costs one volatile read. */

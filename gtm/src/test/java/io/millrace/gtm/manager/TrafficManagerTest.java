@@ -66,6 +66,7 @@ final class TrafficManagerTest {
     private final Set<String> dead = new HashSet<>();
     private final List<String> probed = new ArrayList<>();
     private final List<TrafficEvent> events = new ArrayList<>();
+    private ProbeResult ofLiveAddresses = ProbeResult.passed(ProbeResult.Layer.L4);
     private long nowNanos;
     private TrafficManager manager;
     private ServiceResolver resolver;
@@ -98,7 +99,7 @@ final class TrafficManagerTest {
                 .execute(() -> listener.onResult(
                         dead.contains(address)
                                 ? ProbeResult.failed(ProbeResult.Layer.L4, ProbeResult.Reason.REFUSED, "")
-                                : ProbeResult.passed(ProbeResult.Layer.L4)));
+                                : ofLiveAddresses));
         return new Attempt() {
             @Override
             public void expire() {}
@@ -295,6 +296,21 @@ final class TrafficManagerTest {
         assertThat(answer()).isEqualTo(A);
         assertThat(manager.status().localResults().get(new AddressId("a", A)).health())
                 .isEqualTo(Health.DOWN);
+    }
+
+    @Test
+    void reportsTheAddressPoolsWhoseCheckCannotBeRun() {
+        ofLiveAddresses = new ProbeResult(
+                ProbeResult.Outcome.INCONCLUSIVE, ProbeResult.Layer.SELF, ProbeResult.Reason.NOT_RUN, "no such file");
+        pass(20);
+        assertThat(manager.blockedChecks()).containsOnlyKeys("a", "b");
+
+        ofLiveAddresses = ProbeResult.passed(ProbeResult.Layer.L4);
+        pass(20);
+        assertThat(manager.blockedChecks()).isEmpty();
+        assertThat(events)
+                .extracting(TrafficEvent::kind)
+                .containsExactly(Kind.CHECK_BLOCKED, Kind.CHECK_BLOCKED, Kind.CHECK_RESUMED, Kind.CHECK_RESUMED);
     }
 
     @Test

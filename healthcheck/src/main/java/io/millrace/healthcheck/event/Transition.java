@@ -86,7 +86,10 @@ public record Transition(
         DRILL_STARTED(false),
         DRILL_ENDED(false),
         /** A hold has begun, or continues although a timed drill would have been aborted. */
-        DRILL_ALARM(true);
+        DRILL_ALARM(true),
+        /** This process cannot run a health check of the pool, so it would not notice a failure. */
+        CHECK_BLOCKED(true),
+        CHECK_RESUMED(false);
 
         private final boolean trouble;
 
@@ -133,7 +136,9 @@ public record Transition(
                         PORTS_OK,
                         DRILL_STARTED,
                         DRILL_ENDED,
-                        DRILL_ALARM -> true;
+                        DRILL_ALARM,
+                        CHECK_BLOCKED,
+                        CHECK_RESUMED -> true;
             };
         }
     }

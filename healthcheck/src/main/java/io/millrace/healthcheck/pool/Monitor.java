@@ -1,6 +1,10 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.event.Cause;
+import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Journal;
+import io.millrace.healthcheck.event.Times;
+import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.link.LinkAwareChecker;
 import io.millrace.healthcheck.link.LinkMonitor;
 import io.millrace.healthcheck.link.LinkPlan;
@@ -11,6 +15,7 @@ import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.pool.Watch.Ref;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
+import io.millrace.healthcheck.schedule.BlockedChecks;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.Checker;
 import io.millrace.healthcheck.schedule.CheckerCounts;
@@ -22,6 +27,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +74,7 @@ public final class Monitor {
     private final LinkAwareChecker checker;
     private final UrgentNews news;
     private final Watch watch;
+    private final BlockedChecks blocked = new BlockedChecks(this::recordBlocked);
     private ScheduledFuture<?> ticking;
     private long tickDueNanos;
     private boolean settling;
@@ -117,6 +124,7 @@ public final class Monitor {
             links.plan(linkPlans, zones);
             long nowNanos = nanoClock.getAsLong();
             watch.apply(pools, nowNanos);
+            forgetUnusedChecks();
             scheduleTick(nowNanos);
             return null;
         });
@@ -147,6 +155,30 @@ public final class Monitor {
     /** What the probes have done so far. */
     public CheckerCounts checks() {
         return checker.counts();
+    }
+
+    /** The pools with a check that this process cannot run, each with the reason. */
+    public Map<String, String> blockedChecks() {
+        return blocked.reasons();
+    }
+
+    private void recordBlocked(String pool, String reason) {
+        Change change = reason == null
+                ? new Change(Kind.CHECK_RESUMED, pool, pool, "unchecked", "checked", List.of(), Times.UNKNOWN)
+                : new Change(
+                        Kind.CHECK_BLOCKED,
+                        pool,
+                        pool,
+                        "checked",
+                        "unchecked",
+                        List.of(Cause.seen(reason)),
+                        Times.UNKNOWN);
+        journal.record(change, nanoClock.getAsLong());
+    }
+
+    private void forgetUnusedChecks() {
+        blocked.retain((pool, check) -> watch.refs(check).stream()
+                .anyMatch(ref -> ref.pool().plan().name().equals(pool)));
     }
 
     private void refuseWhenStopped() {
@@ -250,6 +282,7 @@ public final class Monitor {
     private boolean settled(LongPredicate change) {
         long nowNanos = nanoClock.getAsLong();
         boolean result = change.test(nowNanos);
+        forgetUnusedChecks();
         scheduleTick(nowNanos);
         return result;
     }
@@ -306,6 +339,7 @@ public final class Monitor {
         public void onResult(Check check, ProbeResult result, long startedNanos) {
             long nowNanos = nanoClock.getAsLong();
             for (Ref ref : watch.refs(check)) {
+                blocked.onResult(ref.pool().plan().name(), check, result, nowNanos);
                 ref.pool().stopAwaiting(ref.member());
                 if (result.outcome() != Outcome.INCONCLUSIVE) {
                     ref.pool().probed(ref.member(), result.outcome() != Outcome.FAIL, nowNanos);

@@ -47,6 +47,9 @@ final class MonitorRig {
     final List<Transition> measured = new ArrayList<>();
     final Monitor monitor;
     long nanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(30);
+    /** The result of every probe, if it is set. */
+    ProbeResult forced;
+
     Routing routing;
     int routings;
     private PoolPlan plan;
@@ -93,7 +96,7 @@ final class MonitorRig {
             ProbeResult result = dead.contains(target)
                     ? ProbeResult.failed(Layer.L4, Reason.REFUSED, "")
                     : ProbeResult.passed(Layer.L4);
-            channel.eventLoop().execute(() -> listener.onResult(result));
+            channel.eventLoop().execute(() -> listener.onResult(forced == null ? result : forced));
         }
         return attempt;
     }

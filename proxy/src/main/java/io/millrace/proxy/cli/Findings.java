@@ -33,6 +33,7 @@ final class Findings {
             add(Tone.BAD, "this node is not ready: " + Words.list(readiness.path("reasons")));
         }
         status.at("/state/problems").forEach(problem -> add(Tone.BAD, problem.asText()));
+        status.path("blockedChecks").forEach(problem -> add(Tone.BAD, problem.asText()));
         JsonNode reload = status.path("lastReload");
         if (!reload.path("outcome").asText("ok").equals("ok")) {
             add(Tone.BAD, "the last reload changed nothing: " + Words.list(reload.path("problems")));

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
@@ -16,6 +17,8 @@ public final class Main {
     /** Runs one command and leaves with its exit code. */
     public static void main(String[] args) throws InterruptedException {
         LogProvider.announce();
+        ProcessLaunch.avoidSpawnHelper();
+        EnvironmentProxy.install(System.getenv());
         PrintWriter err = new PrintWriter(System.err, true);
         System.exit(isPlainRun(args) ? Foreground.run(Path.of(args[1]), err) : Commands.execute(out(), err, args));
     }

@@ -87,6 +87,8 @@ public final class NodeHealth implements AutoCloseable {
         linkDrill = new LinkDrill(links);
         monitor.journal().listen(linkDrill);
         openProblems.add(links::isOpen);
+        openProblems.add(event ->
+                event.kind() == Transition.Kind.CHECK_BLOCKED && blockedChecks().containsKey(event.pool()));
         trackProblems(event -> false);
         shown = Standing.of(List.of(), NanoClock.now());
     }
@@ -165,6 +167,11 @@ public final class NodeHealth implements AutoCloseable {
     /** What the probes have done so far. */
     public CheckerCounts checks() {
         return monitor.checks();
+    }
+
+    /** As {@link Monitor#blockedChecks}. */
+    public Map<String, String> blockedChecks() {
+        return monitor.blockedChecks();
     }
 
     /** What became of the alarms, by name. */

@@ -3,6 +3,7 @@ package io.millrace.proxy.node;
 import io.millrace.gtm.answer.AddressPoolStatus;
 import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.manager.TrafficEvent;
+import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.manager.TrafficStatus;
 import io.millrace.gtm.model.PoolRole;
 import io.millrace.healthcheck.Health;
@@ -98,6 +99,8 @@ final class GtmEvents {
             case OVERRIDE_SET, OVERRIDE_ENDED -> Kind.ADMIN_CHANGED;
             case GEOIP_RELOADED -> Kind.GEOIP_RELOADED;
             case GEOIP_FAILED -> Kind.GEOIP_FAILED;
+            case CHECK_BLOCKED -> Kind.CHECK_BLOCKED;
+            case CHECK_RESUMED -> Kind.CHECK_RESUMED;
         };
     }
 
@@ -109,10 +112,11 @@ final class GtmEvents {
     }
 
     /** Whether {@code event} was recorded here and its problem still exists. Alertmanager alerts resolve when it does not. */
-    static boolean isOpen(Transition event, TrafficStatus status) {
+    static boolean isOpen(Transition event, TrafficManager manager) {
         if (!event.pool().startsWith(PREFIX)) {
             return false;
         }
+        TrafficStatus status = manager.status();
         String name = event.pool().substring(PREFIX.length());
         AddressPoolStatus pool = status.table().pool(name);
         Stream<PolicyStatus> policies = event.pool().equals(SEVERAL)
@@ -129,6 +133,7 @@ final class GtmEvents {
                         policy -> policy.role() == PoolRole.BACKUP || policy.reason() == PolicyStatus.Reason.ALL_DOWN);
             case PANIC_ENTERED ->
                 policies.anyMatch(policy -> !policy.available(PoolRole.DEFAULT) && !policy.available(PoolRole.BACKUP));
+            case CHECK_BLOCKED -> manager.blockedChecks().containsKey(name);
             case GEOIP_FAILED ->
                 status.geoFiles().stream()
                         .anyMatch(file ->

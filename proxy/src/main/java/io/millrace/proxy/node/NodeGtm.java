@@ -107,7 +107,7 @@ final class NodeGtm implements NodePart<Optional<ActiveGtm>> {
 
     private void commit(ActiveGtm next, TrafficManager.Prepared traffic, DnsServer.Prepared dns) {
         active = next;
-        health.trackProblems(event -> GtmEvents.isOpen(event, next.manager().status()));
+        health.trackProblems(event -> GtmEvents.isOpen(event, next.manager()));
         decisions.commitTraffic(next.manager(), traffic, next.config().downQuorum());
         dns.commit();
         health.refreshProblems();

@@ -30,10 +30,14 @@ final class MillraceProcess implements AutoCloseable {
 
     /** @param wrapper a program and arguments that start what follows them; empty for none */
     MillraceProcess(List<String> wrapper, List<String> jvmOptions, String... args) throws IOException {
+        this(Path.of(System.getProperty("java.home")), wrapper, jvmOptions, args);
+    }
+
+    MillraceProcess(Path javaHome, List<String> wrapper, List<String> jvmOptions, String... args) throws IOException {
         // Whoever runs the tests may have these ignored, as nohup and scripts do, and a child inherits that.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP,INT,TERM"));
         command.addAll(wrapper);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(javaHome.resolve("bin/java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Dmillrace.rehearsal.exchanges=0"));
         if (Runtime.version().feature() >= 24) {
             // As bin/millrace does. Without them the JVM writes warnings among the log lines.

@@ -67,6 +67,7 @@ public final class Reporter {
                         .map(listener -> listener(listener, figures))
                         .toList(),
                 pools(figures),
+                blockedChecks(gtm),
                 BandwidthGroupReport.of(inForce.listeners()),
                 LinkReport.ofOrNull(node),
                 overrides(),
@@ -79,6 +80,19 @@ public final class Reporter {
                 DrillStatus.running(node),
                 CapacitySummary.of(node.capacity().latest()),
                 ReloadReport.ofOrNull(reloads.lastOrNull()));
+    }
+
+    private List<String> blockedChecks(ActiveGtm gtmOrNull) {
+        List<String> messages = new ArrayList<>();
+        String blocked = " cannot be checked, so a failure would go unnoticed: ";
+        node.health().blockedChecks().forEach((pool, reason) -> messages.add("pool " + pool + blocked + reason));
+        if (gtmOrNull != null) {
+            gtmOrNull
+                    .manager()
+                    .blockedChecks()
+                    .forEach((pool, reason) -> messages.add("address pool " + pool + blocked + reason));
+        }
+        return messages;
     }
 
     private NodeReport node(InForce inForce) {

@@ -15,6 +15,10 @@ public record StatusReport(
         List<ListenerReport> listeners,
         List<PoolReport> pools,
 
+        @JsonPropertyDescription(
+                "One message for each pool or address pool with a health check that this node cannot run")
+        List<String> blockedChecks,
+
         @JsonPropertyDescription("Bandwidth groups that have a listener")
         List<BandwidthGroupReport> bandwidthGroups,
 

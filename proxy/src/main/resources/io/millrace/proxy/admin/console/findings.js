@@ -19,6 +19,7 @@ export function findingsOf(picture) {
   const found = [
     ...picture.zones.flatMap(ofZone),
     ...picture.pools.flatMap(ofPool),
+    ...picture.blockedChecks.map(ofBlockedCheck),
     ...picture.orders.map(ofOrder),
     ...picture.unreachable.map(ofUnreachable),
     ...picture.relayed.map(ofRelayed),
@@ -27,6 +28,10 @@ export function findingsOf(picture) {
     ...capacityFindings(picture.capacity),
   ];
   return found.sort((one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state));
+}
+
+function ofBlockedCheck(message) {
+  return {key: `blocked ${message}`, state: 'bad', what: 'A health check cannot be run.', more: `The ${message}.`};
 }
 
 function ofUnreachable(name) {

@@ -36,6 +36,7 @@ export function pictureOf(report, history) {
     drill: report.drill,
     capacity: report.capacity,
     links: report.links ?? [],
+    blockedChecks: report.blockedChecks ?? [],
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,
     listeners, pools, orders,
     zones: zonesOf(pools, orders, report.node.zone),
