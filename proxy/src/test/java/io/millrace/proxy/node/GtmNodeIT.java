@@ -167,7 +167,7 @@ class GtmNodeIT {
                     new AdminOverride.Origin("alice", "::1", "", Instant.EPOCH),
                     null)));
             assertThat(manager.status().table().pool("west").available()).isFalse();
-            assertThat(GtmEvents.isOpen(events.get(2), manager.status()))
+            assertThat(GtmEvents.isOpen(events.get(2), manager))
                     .as("the loss of the backup does not resolve the failover's alert")
                     .isTrue();
         }
