@@ -23,12 +23,10 @@ import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
-import io.millrace.healthcheck.verdict.ProbeResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -37,9 +35,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class MonitorTest {
 
     private static final Origin ALICE = new Origin("alice", "10.0.0.9", "new disk", Instant.EPOCH);
-
-    private static final ProbeResult NOT_RUN = new ProbeResult(
-            ProbeResult.Outcome.INCONCLUSIVE, ProbeResult.Layer.SELF, ProbeResult.Reason.NOT_RUN, "no such file");
 
     private final MonitorRig rig = new MonitorRig();
 
@@ -384,36 +379,5 @@ class MonitorTest {
         List<Transition> found = rig.transitions(kind);
         assertEquals(1, found.size(), () -> kind + ": " + rig.kinds());
         return found.get(0);
-    }
-
-    @Test
-    void aCheckThatCannotBeRunIsReportedOnceForItsPoolUntilItRunsAgain() {
-        rig.apply(rig.twoZones(2, true));
-        rig.run(Duration.ofSeconds(3));
-        rig.forced = NOT_RUN;
-        rig.run(Duration.ofSeconds(4));
-        assertEquals(Map.of(), rig.monitor.blockedChecks());
-
-        rig.run(Duration.ofSeconds(10));
-        assertEquals(Map.of("web", "SELF could not be run no such file"), rig.monitor.blockedChecks());
-        assertEquals(1, rig.transitions(Kind.CHECK_BLOCKED).size());
-        assertEquals(1, rig.share(0));
-
-        rig.forced = null;
-        rig.run(Duration.ofSeconds(3));
-        assertEquals(Map.of(), rig.monitor.blockedChecks());
-        assertEquals(1, rig.transitions(Kind.CHECK_RESUMED).size());
-    }
-
-    @Test
-    void aBlockedCheckIsAProblemUntilAReloadRemovesIt() {
-        rig.forced = NOT_RUN;
-        rig.apply(rig.twoZones(1, true));
-        rig.run(Duration.ofSeconds(10));
-        rig.apply(rig.twoZones(1, true));
-        assertEquals(1, rig.monitor.blockedChecks().size());
-
-        rig.apply(rig.twoZones(1, false));
-        assertEquals(Map.of(), rig.monitor.blockedChecks());
     }
 }

@@ -83,6 +83,9 @@ class HpackPropertyTest {
             try {
                 ours.decode(Unpooled.wrappedBuffer(block), line -> {
                     DecodedHeader fresh = RequestTextTest.line(name(line), value(line));
+                    if (line.neverIndexed()) {
+                        fresh.markNeverIndexed();
+                    }
                     assertThat(line.traits()).isEqualTo(fresh.traits());
                     assertThat(Arrays.copyOfRange(line.bytes(), line.start(), line.start() + line.length()))
                             .isEqualTo(fresh.bytes());
