@@ -156,7 +156,7 @@ public final class Alarms implements Journal.Listener {
             return new AlertmanagerNotifier(
                     alarm,
                     protocol,
-                    new WebhookCalling(this::client, webhook, protocol, alarm.timeout())::post,
+                    new WebhookCalling(this::clientOrNull, webhook, protocol, alarm.timeout())::post,
                     Objects.requireNonNull(problems, "the Alertmanager format needs the status of the pools"),
                     this::later,
                     nanoClock,
@@ -179,7 +179,7 @@ public final class Alarms implements Journal.Listener {
             return new CommandCalling(programs, command.words());
         }
         Alarm.Call.Webhook webhook = (Alarm.Call.Webhook) alarm.call();
-        return new WebhookCalling(this::client, webhook, protocol(webhook), alarm.timeout());
+        return new WebhookCalling(this::clientOrNull, webhook, protocol(webhook), alarm.timeout());
     }
 
     private WebhookProtocol protocol(Alarm.Call.Webhook webhook) {
@@ -203,9 +203,9 @@ public final class Alarms implements Journal.Listener {
      * Made for the first webhook: it has a thread of its own, which programs without webhooks do not need. The queue of its
      * threads needs no bound: each alarm has one call under way, and the client breaks when a task is refused.
      */
-    private synchronized HttpClient client() {
+    private synchronized HttpClient clientOrNull() {
         if (stopped) {
-            throw new IllegalStateException("alarms are stopped");
+            return null;
         }
         if (client == null) {
             clientThreads = new ThreadPoolExecutor(

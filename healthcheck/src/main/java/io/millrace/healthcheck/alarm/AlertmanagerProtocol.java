@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * API v2 of Prometheus Alertmanager. Labels identify an alert, so they contain nothing that changes while a problem
@@ -23,15 +24,21 @@ record AlertmanagerProtocol(String node, InstantSource wallClock) implements Web
     /** How long an alert fires unless it is sent again. */
     static final Duration LIFETIME = Duration.ofMinutes(4);
 
+    private static final String API_PATH = "/api/v2/alerts";
     private static final Pattern UNDERSCORE = Pattern.compile("_");
 
-    /** Appends the API's path to a base URL, which may have a path prefix. A complete URL stays as it is. */
     @Override
     public URI url(URI configured) {
-        String base = configured.toString().replaceFirst("/+$", "");
-        boolean complete =
-                configured.getRawQuery() != null || configured.getRawPath().matches(".*/v[0-9]+/alerts/?");
-        return complete ? configured : URI.create(base + "/api/v2/alerts");
+        boolean base = configured.getRawPath().length() <= 1 && configured.getRawQuery() == null;
+        return base ? configured.resolve(API_PATH) : configured;
+    }
+
+    /** A path may be the endpoint of a relay or the prefix of an Alertmanager. Only the response shows which. */
+    @Override
+    public @Nullable URI fallbackUrl(URI configured) {
+        URI first = url(configured);
+        boolean complete = first.getRawQuery() != null || first.getRawPath().matches(".*/v[0-9]+/alerts/?");
+        return complete ? null : URI.create(first.toString().replaceFirst("/+$", "") + API_PATH);
     }
 
     @Override

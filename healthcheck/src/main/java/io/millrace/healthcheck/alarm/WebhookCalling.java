@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.alarm;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -32,7 +33,14 @@ final class WebhookCalling implements Calling {
 
     /** Like {@link #call}, with a finished request body. */
     Runnable post(String body, Consumer<Answer> answer) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(protocol.url(webhook.url()))
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        send(protocol.url(webhook.url()), protocol.fallbackUrl(webhook.url()), body, answer, cancelled);
+        return () -> cancelled.complete(null);
+    }
+
+    private void send(
+            URI url, URI fallbackOrNull, String body, Consumer<Answer> answer, CompletableFuture<Void> cancelled) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(url)
                 .timeout(timeout)
                 .header("Content-Type", "application/json")
                 .header("User-Agent", "millrace-alarm")
@@ -42,15 +50,29 @@ final class WebhookCalling implements Calling {
             webhook.headers().forEach(request::setHeader);
         } catch (IllegalArgumentException quotesTheValue) {
             answer.accept(Answer.never("invalid header"));
-            return () -> {};
+            return;
         }
-        CompletableFuture<HttpResponse<String>> exchange = client.get()
-                .sendAsync(request.build(), head -> new BodyPrefix(protocol.responseBytes(head.statusCode())));
-        exchange.whenComplete((response, failure) -> answer.accept(
-                failure == null
-                        ? protocol.judge(response.statusCode(), response.headers(), response.body())
-                        : Answer.later(reason(failure) + EnvironmentProxy.describe(webhook.url()))));
-        return () -> exchange.cancel(true);
+        HttpClient clientOrNull = client.get();
+        if (clientOrNull == null) {
+            answer.accept(Answer.never("alarms are stopped"));
+            return;
+        }
+        CompletableFuture<HttpResponse<String>> exchange = clientOrNull.sendAsync(
+                request.build(), head -> new BodyPrefix(protocol.responseBytes(head.statusCode())));
+        cancelled.thenRun(() -> exchange.cancel(true));
+        exchange.whenComplete((response, failure) -> {
+            if (failure != null) {
+                answer.accept(Answer.later(reason(failure) + EnvironmentProxy.describe(webhook.url())));
+            } else if (fallbackOrNull != null && isWrongPath(response.statusCode())) {
+                send(fallbackOrNull, null, body, answer, cancelled);
+            } else {
+                answer.accept(protocol.judge(response.statusCode(), response.headers(), response.body()));
+            }
+        });
+    }
+
+    private static boolean isWrongPath(int status) {
+        return status == 404 || status == 405 || status / 100 == 3;
     }
 
     @Override

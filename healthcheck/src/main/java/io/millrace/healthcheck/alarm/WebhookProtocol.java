@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpHeaders;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one kind of webhook receiver expects and how it reports failure. The defaults suit a receiver that uses only
@@ -21,6 +22,11 @@ interface WebhookProtocol {
     /** The URL for one call. */
     default URI url(URI configured) {
         return configured;
+    }
+
+    /** The URL to try if nothing at {@link #url} accepts a POST; null for none. */
+    default @Nullable URI fallbackUrl(URI configured) {
+        return null;
     }
 
     /** How much of the response body {@link #judge} needs. */

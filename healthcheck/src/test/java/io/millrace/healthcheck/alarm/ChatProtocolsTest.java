@@ -115,15 +115,16 @@ class ChatProtocolsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "http://am:9093, http://am:9093/api/v2/alerts",
-        "http://am/, http://am/api/v2/alerts",
-        "https://ops/alertmanager, https://ops/alertmanager/api/v2/alerts",
-        "https://ops/a%20b/alerts/, https://ops/a%20b/alerts/api/v2/alerts",
-        "https://ops/am/api/v2/alerts, https://ops/am/api/v2/alerts",
-        "https://ops/hook?, https://ops/hook?"
+        "http://am:9093, http://am:9093/api/v2/alerts,",
+        "http://am/, http://am/api/v2/alerts,",
+        "https://ops/am, https://ops/am, https://ops/am/api/v2/alerts",
+        "https://ops/a%20b/alerts/, https://ops/a%20b/alerts/, https://ops/a%20b/alerts/api/v2/alerts",
+        "https://ops/am/api/v2/alerts, https://ops/am/api/v2/alerts,",
+        "https://ops/hook?key=1, https://ops/hook?key=1,"
     })
-    void theAlertmanagerApiIsAppendedToABaseUrl(URI configured, URI called) {
-        assertThat(new AlertmanagerProtocol("lb-1", () -> Instant.EPOCH).url(configured))
-                .isEqualTo(called);
+    void anAlertmanagerPathIsTriedAsItIsAndThenAsAPrefix(URI configured, URI first, URI fallback) {
+        AlertmanagerProtocol protocol = new AlertmanagerProtocol("lb-1", () -> Instant.EPOCH);
+        assertThat(protocol.url(configured)).isEqualTo(first);
+        assertThat(protocol.fallbackUrl(configured)).isEqualTo(fallback);
     }
 }
