@@ -37,11 +37,19 @@ class ZoneDrillIT {
         backup = DrillBackend.start(ENDPOINTS);
     }
 
+    /**
+     * A killed process closes its sockets one by one. A request can lose its connection and then one more at each
+     * endpoint, which takes more retries than the default two.
+     */
+    private static TestNode startForKills(DrillBackend primary, String failover) throws Exception {
+        return Steps.start(DrillSite.twoZones(primary, backup, DrillSite.REFUSAL_CHECK, failover)
+                .replace("pool: web }", "pool: web, retries: { count: " + (ENDPOINTS + 1) + " } }"));
+    }
+
     @Test
     void aZoneThatIsKilledIsReplacedWithoutLossAndReturnsInSteps() throws Exception {
         try (DrillBackend primary = DrillBackend.start(ENDPOINTS);
-                TestNode node =
-                        Steps.start(DrillSite.twoZones(primary, backup, DrillSite.REFUSAL_CHECK, QUICK_RETURN));
+                TestNode node = startForKills(primary, QUICK_RETURN);
                 OpenLoad load = new OpenLoad(node.web(), "/?delay=20", DrillSite.PER_SECOND)) {
             load.awaitServedBy(primary);
             int started = node.node().health().transitions().size();
@@ -90,8 +98,7 @@ class ZoneDrillIT {
     void withoutOverprovisioningAZoneReturnsInOneStep() throws Exception {
         String allOrNothing = "failover: { overprovisioning: off, hold-down: 1s, ramp-interval: 1h }";
         try (DrillBackend primary = DrillBackend.start(ENDPOINTS);
-                TestNode node =
-                        Steps.start(DrillSite.twoZones(primary, backup, DrillSite.REFUSAL_CHECK, allOrNothing));
+                TestNode node = startForKills(primary, allOrNothing);
                 OpenLoad load = new OpenLoad(node.web(), "/?delay=5", DrillSite.PER_SECOND)) {
             load.awaitServedBy(primary);
             assertThat(new Seen(load.samples()).shareOf(primary.addresses())).isEqualTo(1);
@@ -137,7 +144,7 @@ class ZoneDrillIT {
         Duration holdDown = Duration.ofSeconds(5);
         String failover = "failover: { hold-down: " + holdDown.toSeconds() + "s }";
         try (DrillBackend primary = DrillBackend.start(ENDPOINTS);
-                TestNode node = Steps.start(DrillSite.twoZones(primary, backup, DrillSite.REFUSAL_CHECK, failover));
+                TestNode node = startForKills(primary, failover);
                 OpenLoad load = new OpenLoad(node.web(), "/?delay=5", DrillSite.PER_SECOND / 2)) {
             load.awaitServedBy(primary);
             primary.kill();
