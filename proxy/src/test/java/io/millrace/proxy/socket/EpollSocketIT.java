@@ -3,6 +3,8 @@ package io.millrace.proxy.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Platform;
 import io.millrace.proxy.loop.Transport;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.loop.Workers;
@@ -11,6 +13,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.FileDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -197,7 +200,7 @@ class EpollSocketIT {
                 socket.handler(events);
                 onLoop(() -> {
                     if (!watchable) {
-                        closeDescriptor(socket);
+                        makeUnwatchable(socket);
                     }
                     assertThat(socket.begin(true)).isEqualTo(watchable);
                     assertThat(socket.open()).isEqualTo(watchable);
@@ -215,10 +218,19 @@ class EpollSocketIT {
         listening.close();
     }
 
-    /** So that epoll refuses it, as it does when it has no room for another one. */
-    private static void closeDescriptor(EpollSocket socket) {
+    /**
+     * Puts /dev/null in its place, so that epoll refuses it, as it does when it has no room for another one. Closing it
+     * would not do: another thread could open a file under its number.
+     */
+    private static void makeUnwatchable(EpollSocket socket) {
         try {
-            socket.descriptor().close();
+            FileDescriptor devNull = FileDescriptor.from("/dev/null");
+            int number = socket.fd().intValue();
+            int result = NativeLibrary.getInstance(Platform.C_LIBRARY_NAME)
+                    .getFunction("dup2")
+                    .invokeInt(new Object[] {devNull.intValue(), number});
+            devNull.close();
+            assertThat(result).isEqualTo(number);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
