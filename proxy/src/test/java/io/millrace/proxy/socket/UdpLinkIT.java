@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -30,8 +31,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CleanState.class)
 class UdpLinkIT {
 
-    private final Workers workers = new Workers(1, TestTransport.inForce(), 1, 0);
-    private final Worker worker = workers.all().get(0);
+    private Workers workers;
+    private Worker worker;
+
+    @BeforeEach
+    void startWorkers() {
+        workers = new Workers(1, TestTransport.inForce(), 1, 0);
+        worker = workers.all().get(0);
+    }
 
     @AfterEach
     void stopWorkers() {
