@@ -73,10 +73,19 @@ final class TlsQuestion implements Question {
 
     private SslHandler handler(StreamAttempt attempt, HandshakeWork work) {
         String name = TargetName.of(trust, attempt.target());
-        SslHandler handler =
-                context.getNow().newHandler(attempt.pipeline().channel().alloc(), name, -1, work);
+        SSLEngine engine =
+                context.getNow().newEngine(attempt.pipeline().channel().alloc(), name, -1);
+        SslHandler handler = new SslHandler(engine, work) {
+            /** Work on another thread can fail after the attempt has ended, when no handler is left to receive that. */
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
+                if (!context.isRemoved()) {
+                    super.exceptionCaught(context, cause);
+                }
+            }
+        };
         handler.setHandshakeTimeoutMillis(0);
-        indicateName(handler.engine(), name);
+        indicateName(engine, name);
         return handler;
     }
 

@@ -3,11 +3,16 @@ package io.millrace.healthcheck.probe;
 import static io.millrace.healthcheck.probe.ProbeHarness.inWords;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.healthcheck.probe.Probe.TlsTrust;
 import io.millrace.healthcheck.probe.ProbeHarness.Running;
 import io.millrace.healthcheck.testing.Await;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.DefaultChannelPipeline;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
@@ -17,11 +22,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class StreamAttemptIT {
     private static final TlsTrust ANYBODY = new TlsTrust(null, null, false);
@@ -116,6 +125,60 @@ class StreamAttemptIT {
             Await.until("a handshake that waits", () -> harness.onLoop(() -> !never.isEmpty()));
             assertThat(inWords(running.expire())).isEqualTo("INCONCLUSIVE SELF not ready itself L6 timed out");
         }
+    }
+
+    /** The check is cancelled during each step of the handshake in turn. One of the steps refuses the certificate. */
+    @Test
+    void logsNothingWhenAHandshakeFailsAfterItsCheckHasEnded() throws Exception {
+        Logger netty = (Logger) LoggerFactory.getLogger(DefaultChannelPipeline.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        netty.addAppender(lines);
+        try (ScriptedServer server = new ScriptedServer(
+                TestCertificates.listening(new TestCertificates().named("api.example")),
+                (self, connection) -> self.readRequest(connection))) {
+            int steps = 0;
+            while (cancelAfter(steps, server.target())) {
+                steps++;
+            }
+            assertThat(steps).isPositive();
+            assertThat(harness.<List<ILoggingEvent>>onLoop(() -> List.copyOf(lines.list)))
+                    .isEmpty();
+        } finally {
+            netty.detachAppender(lines);
+        }
+    }
+
+    /** Runs the handshake's next step after the connection is closed. Returns false if the check has ended by itself. */
+    private boolean cancelAfter(int steps, Target target) {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        AtomicBoolean ended = new AtomicBoolean();
+        TlsTrust system = new TlsTrust(null, null, true);
+        TlsContexts contexts = new TlsContexts(harness.loop, Runnable::run);
+        StreamAttempt attempt = harness.onLoop(() -> {
+            Question tls = new TlsQuestion(system, contexts.of(system, false), tasks::add, StreamAttempt::pass);
+            StreamAttempt started = new StreamAttempt(harness.loop, target, tls, result -> ended.set(true));
+            started.start(new Wire(harness.loop, NioSocketChannel::new, NioDatagramChannel::new));
+            return started;
+        });
+        for (int step = 0; ; step++) {
+            Await.until("a step or the result", () -> !tasks.isEmpty() || ended.get());
+            if (ended.get()) {
+                return false;
+            }
+            if (step == steps) {
+                break;
+            }
+            tasks.remove().run();
+        }
+        ChannelPipeline pipeline = harness.onLoop(() -> {
+            ChannelPipeline open = attempt.pipeline();
+            attempt.cancel();
+            return open;
+        });
+        Await.until("an empty pipeline", () -> harness.onLoop(() -> pipeline.first() == null));
+        tasks.remove().run();
+        return true;
     }
 
     @Test
