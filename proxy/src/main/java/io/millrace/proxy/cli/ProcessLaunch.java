@@ -1,5 +1,8 @@
 package io.millrace.proxy.cli;
 
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,7 +17,9 @@ final class ProcessLaunch {
 
     private static final String MECHANISM = "jdk.lang.Process.launchMechanism";
 
-    /** VFORK is deprecated since Java 25, and its removal is planned for 27. */
+    private static final int FIRST_WITH_NOTICE = 25;
+
+    /** VFORK is deprecated, and its removal is planned for Java 27. */
     private static final int LAST_WITH_VFORK = 26;
 
     private ProcessLaunch() {}
@@ -25,6 +30,22 @@ final class ProcessLaunch {
                 && "Linux".equals(System.getProperty("os.name"))
                 && Runtime.version().feature() <= LAST_WITH_VFORK) {
             System.setProperty(MECHANISM, "VFORK");
+            if (Runtime.version().feature() >= FIRST_WITH_NOTICE) {
+                applyQuietly();
+            }
+        }
+    }
+
+    /** Java prints its deprecation notice when it reads the property, which would put plain text into a JSON log. */
+    private static void applyQuietly() {
+        PrintStream err = System.err;
+        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+        try {
+            Class.forName("java.lang.ProcessImpl");
+        } catch (ClassNotFoundException otherJvm) {
+            // The property still applies, with the notice.
+        } finally {
+            System.setErr(err);
         }
     }
 }
