@@ -39,7 +39,11 @@ public final class AddressVotes {
     public AddressVotes(Decisions decisions) {
         this.decisions = decisions;
         this.reports = decisions.shared().reports();
-        decisions.onReports(() -> decisions.executeOnce(countQueued, this::count));
+        decisions.onReports(topic -> {
+            if (topic == ROLL_TOPIC || topic == VOTES_TOPIC) {
+                decisions.executeOnce(countQueued, this::count);
+            }
+        });
     }
 
     /** Takes part in the vote for this manager from now on; null for none. Call it before the manager's commit. */

@@ -2,8 +2,7 @@ package io.millrace.proxy.decision;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.loop.WallClock;
+import io.millrace.proxy.loop.Clocks;
 import io.millrace.sessionsync.shared.SharedMap;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.Author;
@@ -19,12 +18,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,11 +63,12 @@ public final class Decisions {
     private final @Nullable StateDirectory directory;
     private final SharedMap own = new SharedMap(() -> {});
     private final SharedState shared = new SharedState(new PeerChanges());
-    private final ScheduledExecutorService thread = OnDemandThread.named("millrace-decisions");
+    private final ScheduledExecutorService thread;
+    private final Clocks clocks;
     private final List<Consumer<DecisionView>> followers = new ArrayList<>();
     private final AtomicBoolean refreshQueued = new AtomicBoolean();
     private final CountDownLatch synced = new CountDownLatch(1);
-    private volatile Runnable onReports = () -> {};
+    private final List<IntConsumer> reportListeners = new CopyOnWriteArrayList<>();
     private volatile OverrideScope defaultScope = OverrideScope.NODE;
     private volatile DecisionView view = DecisionView.EMPTY;
     private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
@@ -75,7 +77,14 @@ public final class Decisions {
     private boolean open;
 
     /** Reads and starts nothing yet. {@code clusterName} is null without a cluster. */
-    public Decisions(String node, @Nullable String clusterName, @Nullable Path stateDirectory) {
+    public Decisions(
+            String node,
+            @Nullable String clusterName,
+            @Nullable Path stateDirectory,
+            ScheduledExecutorService thread,
+            Clocks clocks) {
+        this.thread = thread;
+        this.clocks = clocks;
         this.node = node;
         this.clusterName = clusterName == null ? "" : clusterName;
         this.directory = stateDirectory == null ? null : new StateDirectory(stateDirectory);
@@ -128,6 +137,10 @@ public final class Decisions {
         return directory;
     }
 
+    public long nowNanos() {
+        return clocks.nowNanos();
+    }
+
     String node() {
         return node;
     }
@@ -143,7 +156,7 @@ public final class Decisions {
 
     /** The author of decisions that this node takes by itself. */
     Origin automatic(String reason) {
-        return new Origin("failover", node, reason, WallClock.source().instant());
+        return new Origin("failover", node, reason, clocks.wall().instant());
     }
 
     /** The decisions that are applied. Takes no lock. */
@@ -156,9 +169,9 @@ public final class Decisions {
         follower.accept(view);
     }
 
-    /** Sets who learns that the reports of other nodes have changed. It must not block. */
-    void onReports(Runnable listener) {
-        onReports = listener;
+    /** Adds a listener for the topics on which the reports of other nodes change. It must not block. */
+    void onReports(IntConsumer listener) {
+        reportListeners.add(listener);
     }
 
     /** Runs a task under the lock on the decisions thread, for callers that must not wait. */
@@ -201,7 +214,7 @@ public final class Decisions {
         write(scope, origin, edits);
         CompletableFuture<Delivery> delivery = new CompletableFuture<>();
         List<RecordKey> keys = edits.stream().map(Edit::key).toList();
-        awaitDelivery(scope, keys, saved, NanoClock.now() + DELIVERY_WAIT_NANOS, delivery);
+        awaitDelivery(scope, keys, saved, nowNanos() + DELIVERY_WAIT_NANOS, delivery);
         return delivery;
     }
 
@@ -235,7 +248,7 @@ public final class Decisions {
         SortedMap<String, Confirmation> nodes =
                 scope == OverrideScope.CLUSTER ? shared.confirmations(keys) : new TreeMap<>();
         boolean written = saving.isDone();
-        if ((!written || nodes.containsValue(Confirmation.PENDING)) && NanoClock.now() - deadlineNanos < 0) {
+        if ((!written || nodes.containsValue(Confirmation.PENDING)) && nowNanos() - deadlineNanos < 0) {
             var unused = thread.schedule(
                     () -> awaitDelivery(scope, keys, saving, deadlineNanos, result),
                     DELIVERY_POLL_MILLIS,
@@ -257,7 +270,7 @@ public final class Decisions {
         SharedMap.Snapshot cluster = shared.records().snapshot();
         DecisionView before = view;
         view = new DecisionView(
-                own.snapshot().records(), cluster.records(), WallClock.source().millis());
+                own.snapshot().records(), cluster.records(), clocks.wall().millis());
         clearReplaced();
         logNews(before);
         followers.forEach(follower -> guarded(() -> follower.accept(view)));
@@ -318,7 +331,7 @@ public final class Decisions {
             expiry.cancel(false);
         }
         if (view.nextExpiryMillis() != SharedRecord.FOREVER) {
-            long leftMillis = view.nextExpiryMillis() - WallClock.source().millis();
+            long leftMillis = view.nextExpiryMillis() - clocks.wall().millis();
             expiry = leftMillis <= EXPIRY_CHECK_MILLIS
                     ? thread.schedule(this::refresh, leftMillis, TimeUnit.MILLISECONDS)
                     : thread.schedule(this::scheduleExpiry, EXPIRY_CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -357,9 +370,7 @@ public final class Decisions {
 
         @Override
         public void onReports(int topic) {
-            if (topic != SharedState.APPLIED_TOPIC) {
-                onReports.run();
-            }
+            reportListeners.forEach(listener -> listener.accept(topic));
         }
     }
 }

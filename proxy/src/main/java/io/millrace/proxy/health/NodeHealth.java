@@ -14,17 +14,15 @@ import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.Monitor;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.pool.WatchedPool;
-import io.millrace.healthcheck.probe.NetworkProber;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.loop.Clocks;
 import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.loop.SideLoop;
 import io.millrace.proxy.loop.Transport;
-import io.millrace.proxy.loop.WallClock;
 import io.millrace.proxy.loop.Worker;
 import io.millrace.proxy.pool.Pool;
 import io.millrace.proxy.tls.FromFiles;
@@ -55,9 +53,8 @@ public final class NodeHealth implements AutoCloseable {
     private static final long SHOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final List<Worker> workers;
-    private final SideLoop loop;
+    private final HealthNetwork network;
     private final Wire wire;
-    private final NetworkProber prober;
     private final Monitor monitor;
     private final Alarms alarms;
     private final LinkHealth links;
@@ -76,14 +73,18 @@ public final class NodeHealth implements AutoCloseable {
      * @param mostInFlight probes that may be under way at a time, each of which may take a descriptor
      */
     public NodeHealth(List<Worker> workers, Transport transport, long seed, int mostInFlight) {
+        this(workers, HealthNetwork.start(transport), Clocks.SYSTEM, seed, mostInFlight);
+    }
+
+    /** The same on a given network and clocks. */
+    public NodeHealth(List<Worker> workers, HealthNetwork network, Clocks clocks, long seed, int mostInFlight) {
         this.workers = List.copyOf(workers);
-        loop = new SideLoop("millrace-health", transport);
-        wire = new Wire(loop.loop(), transport::newProbeChannel, transport::newDatagramChannel);
-        prober = new NetworkProber(wire);
-        monitor = new Monitor(wire, prober, NanoClock::now, WallClock.source(), seed, mostInFlight);
-        alarms = new Alarms(NanoClock::now, seed, WallClock.source(), this::pools);
+        this.network = network;
+        wire = network.wire();
+        monitor = new Monitor(wire, network, clocks.monotonic(), clocks.wall(), seed, mostInFlight);
+        alarms = new Alarms(clocks.monotonic(), seed, clocks.wall(), this::pools);
         monitor.journal().listen(alarms);
-        links = new LinkHealth(monitor, loop.loop());
+        links = new LinkHealth(monitor, wire.loop());
         linkDrill = new LinkDrill(links);
         monitor.journal().listen(linkDrill);
         openProblems.add(links::isOpen);
@@ -102,7 +103,7 @@ public final class NodeHealth implements AutoCloseable {
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         alarms.apply(called);
         drilled.follow(pools);
-        loop.loop().execute(prober::forgetTrust);
+        network.forgetTrust(null);
         links.apply(
                 pools,
                 pools.stream()
@@ -117,7 +118,7 @@ public final class NodeHealth implements AutoCloseable {
 
     private synchronized void forgetTrust(Path caFile) {
         if (!closed) {
-            loop.loop().execute(() -> prober.forgetTrust(caFile));
+            network.forgetTrust(caFile);
         }
     }
 
@@ -211,7 +212,7 @@ public final class NodeHealth implements AutoCloseable {
 
     /** Runs probes on the loop of {@link #wire}. */
     public Prober prober() {
-        return prober;
+        return network;
     }
 
     /** The inbox in which live traffic leaves its urgent news. */
@@ -309,8 +310,7 @@ public final class NodeHealth implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         monitor.stop();
-        prober.stop();
         alarms.stop();
-        loop.close();
+        network.close();
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * One event loop with all it owns. A connection, its upstream side and its timers live and die on one worker.
@@ -28,6 +29,7 @@ public final class Worker {
     private static final int WHEEL_SLOTS = 2048;
 
     private final int index;
+    private final LongSupplier clock;
     private final SingleThreadEventLoop loop;
     private final Transport transport;
     private final SplittableRandom random;
@@ -45,7 +47,7 @@ public final class Worker {
     private long ranNanos;
     private volatile long ticks;
     private volatile boolean batchesEvents;
-    private volatile long cutOffNanos = NanoClock.now();
+    private volatile long cutOffNanos;
     private volatile long cutOffDelayNanos;
 
     Worker(
@@ -55,7 +57,10 @@ public final class Worker {
             long seed,
             int idleUpstreams,
             Reports reports,
-            MemoryBudget budget) {
+            MemoryBudget budget,
+            LongSupplier clock) {
+        this.clock = clock;
+        this.cutOffNanos = clock.getAsLong();
         this.index = index;
         this.loop = loop;
         this.transport = transport;
@@ -116,7 +121,7 @@ public final class Worker {
 
     /** Time: read now, in nanoseconds. */
     public long nowNanos() {
-        return NanoClock.now();
+        return clock.getAsLong();
     }
 
     /** Time: as of the last tick, at most 50 ms (or the loop's present stall) old; for deadlines, not for measuring. */

@@ -42,7 +42,8 @@ public final class Workers implements AutoCloseable {
                     seeds.nextLong(),
                     idleUpstreams / count,
                     ledger.reports(index),
-                    memory));
+                    memory,
+                    NanoClock::now));
         }
         workers = List.copyOf(started);
         adding.start();

@@ -10,6 +10,8 @@ import io.millrace.proxy.decision.AddressVotes;
 import io.millrace.proxy.decision.Decisions;
 import io.millrace.proxy.decision.DrillRecords;
 import io.millrace.proxy.decision.LinkDrains;
+import io.millrace.proxy.decision.NodeConditions;
+import io.millrace.proxy.decision.OnDemandThread;
 import io.millrace.proxy.decision.PoolHolds;
 import io.millrace.proxy.decision.PoolOverrides;
 import io.millrace.proxy.decision.StateDirectory;
@@ -17,9 +19,11 @@ import io.millrace.proxy.decision.TrafficHolds;
 import io.millrace.proxy.decision.TrafficOverrides;
 import io.millrace.proxy.drill.Drills;
 import io.millrace.proxy.health.NodeHealth;
+import io.millrace.proxy.loop.Clocks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +37,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
 
     private final @Nullable Path stateDir;
     private final Decisions decisions;
+    private final NodeConditions peers;
     private final PoolOverrides overrides;
     private final PoolHolds holds;
     private final LinkDrains linkDrains;
@@ -43,9 +48,15 @@ public final class NodeDecisions implements NodePart<Decisions> {
     private boolean opened;
 
     NodeDecisions(Config config, NodeHealth health) {
+        this(config, health, OnDemandThread.named("millrace-decisions"), Clocks.SYSTEM);
+    }
+
+    NodeDecisions(Config config, NodeHealth health, ScheduledExecutorService thread, Clocks clocks) {
         ClusterConfig cluster = config.cluster();
         stateDir = config.node().stateDir();
-        decisions = new Decisions(config.node().name(), cluster == null ? null : cluster.name(), stateDir);
+        decisions =
+                new Decisions(config.node().name(), cluster == null ? null : cluster.name(), stateDir, thread, clocks);
+        peers = new NodeConditions(decisions);
         decisions.defaultScope(defaultScope(config));
         overrides = new PoolOverrides(decisions, health);
         holds = new PoolHolds(decisions, health, overrides);
@@ -81,6 +92,10 @@ public final class NodeDecisions implements NodePart<Decisions> {
         if (!Objects.equals(stateDir, next.node().stateDir())) {
             LOG.warn("node: a change of state-dir takes effect with the next start");
         }
+    }
+
+    public NodeConditions peers() {
+        return peers;
     }
 
     public PoolOverrides overrides() {
