@@ -13,6 +13,7 @@ import io.millrace.proxy.decision.DecisionRefusedException;
 import io.millrace.proxy.decision.Delivery;
 import io.millrace.proxy.drill.Drill;
 import io.millrace.proxy.drill.Drills;
+import io.millrace.proxy.drill.NodeTargets;
 import io.millrace.proxy.node.InForce;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.pool.Pool;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,11 +72,26 @@ final class DrillRoutes {
             @JsonPropertyDescription("Why a start without force would be refused")
             List<String> refusals,
 
+            @JsonPropertyDescription("False if force cannot override the refusals")
+            boolean forceable,
+
             List<String> warnings,
+
+            @JsonPropertyDescription("The effect on pools, DNS policies and links; failed nodes do not change it")
             Prediction impact,
+
+            @JsonPropertyDescription("Empty unless the plan fails a node")
+            List<NodeTakeover> nodes,
 
             @JsonPropertyDescription("The impact as lines of text")
             List<String> text) {}
+
+    /** A node that would report unready. */
+    record NodeTakeover(
+            String name,
+
+            @JsonPropertyDescription("The ready nodes that serve the same virtual addresses")
+            List<String> survivors) {}
 
     /** A drill that was started or stopped. */
     record DrillChange(DrillStatus drill, DeliveryReport delivery) {}
@@ -104,7 +121,7 @@ final class DrillRoutes {
                         this::preview),
                 Route.post(
                         "/drills/start",
-                        "Start a drill on all nodes; 409 if one runs, 422 if the preview has refusals",
+                        "Start a drill on all nodes; 409 if one runs or a node cannot be failed, 422 if the preview has refusals",
                         StartRequest.class,
                         DrillChange.class,
                         this::start),
@@ -133,7 +150,9 @@ final class DrillRoutes {
         }
         InForce active = node.inForce();
         DrillNames names = new DrillNames(
-                active.config(), active.pools().stream().map(Pool::config).toList());
+                active.config(),
+                active.pools().stream().map(Pool::config).toList(),
+                node.drills().nodes().names());
         try {
             return DrillPlanReader.read(Objects.requireNonNullElse(file, "plan"), text, names);
         } catch (DrillPlanReader.InvalidPlanException invalid) {
@@ -155,15 +174,34 @@ final class DrillRoutes {
         }
         warnOfTtl("traffic-moved-within", plan.expect().trafficMovedWithin(), impact, warnings);
         warnOfTtl("traffic-returned-within", plan.expect().trafficReturnedWithin(), impact, warnings);
+        if (!plan.nodes().isEmpty()) {
+            warnings.add("the preview does not judge whether the other nodes can carry the load");
+        }
+        NodeTargets cluster = node.drills().nodes();
+        List<String> nodeRefusals = cluster.refusals(plan.nodes());
+        List<NodeTakeover> takeovers = plan.nodes().stream()
+                .map(name -> new NodeTakeover(name, cluster.survivors(name, plan.nodes())))
+                .toList();
+        List<String> text = new ArrayList<>();
+        takeovers.stream()
+                .filter(each -> !each.survivors().isEmpty())
+                .forEach(each -> text.add("node " + each.name() + " would report unready; ready to take over: "
+                        + String.join(", ", each.survivors())));
+        text.addAll(nodeRefusals);
+        if (plan.nodes().size() < plan.fail().size()) {
+            text.addAll(PredictionText.lines(impact));
+        }
         return Answer.json(new DrillPreview(
                 plan.name(),
                 impact.lost(),
                 plan.depth(),
                 plan.duration().toSeconds(),
-                refusals(impact),
+                Stream.concat(nodeRefusals.stream(), refusals(impact).stream()).toList(),
+                nodeRefusals.isEmpty(),
                 warnings,
                 impact,
-                PredictionText.lines(impact)));
+                takeovers,
+                text));
     }
 
     private static void warnOfTtl(String key, @Nullable Duration limit, Prediction impact, List<String> warnings) {
@@ -198,6 +236,11 @@ final class DrillRoutes {
         List<String> refusals = refusals(predict(plan));
         boolean force = Boolean.TRUE.equals(request.force());
         Origin origin = Steering.origin(call, request.reason());
+        String nodeRefusals = String.join("; ", node.drills().nodes().refusals(plan.nodes()));
+        if (!nodeRefusals.isEmpty()) {
+            LOG.info("admin: drill {} is refused, by {}: {}", plan.name(), origin, nodeRefusals);
+            throw new Problem(HttpResponseStatus.CONFLICT, nodeRefusals + "; --force does not override this");
+        }
         if (!refusals.isEmpty() && !force) {
             LOG.info("admin: drill {} is refused, by {}: {}", plan.name(), origin, String.join("; ", refusals));
             throw new Problem(HttpResponseStatus.UNPROCESSABLE_ENTITY, String.join("\n", refusals));

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace drill}: previews, runs and stops drills through a node's admin API, and fetches their reports. */
 @Command(
         name = "drill",
-        description = "Rehearse a failover: fail zones, endpoints, address pools or links for a time.",
+        description = "Rehearse a failover: fail zones, endpoints, address pools, links or nodes for a time.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND",

@@ -20,7 +20,8 @@ final class DrillLines {
         preview.path("text").forEach(line -> lines.add(Line.plain(line.asText())));
         lines.addAll(CapacityLines.warnings(preview));
         if (!preview.path("refusals").isEmpty()) {
-            lines.add(new Line(Tone.BAD, "`millrace drill run` would refuse this plan without --force."));
+            String force = preview.path("forceable").asBoolean(true) ? " without --force." : ", also with --force.";
+            lines.add(new Line(Tone.BAD, "`millrace drill run` would refuse this plan" + force));
         }
         return lines;
     }

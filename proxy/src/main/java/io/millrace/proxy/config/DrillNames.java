@@ -9,9 +9,10 @@ import org.jspecify.annotations.NullMarked;
  * What a drill can fail on one node.
  *
  * @param pools those of {@code config}, with the addresses of their host names as far as these are known
+ * @param nodes this node and the other known members of its cluster; empty without a cluster
  */
 @NullMarked
-public record DrillNames(Config config, List<PoolConfig> pools) {
+public record DrillNames(Config config, List<PoolConfig> pools, List<String> nodes) {
 
     /** Whether the node has this target. */
     public boolean has(DrillTarget target) {
@@ -20,6 +21,9 @@ public record DrillNames(Config config, List<PoolConfig> pools) {
         }
         if (target instanceof DrillTarget.Link link) {
             return linkNames().contains(link.name());
+        }
+        if (target instanceof DrillTarget.Node node) {
+            return nodes.contains(node.name());
         }
         return Stream.concat(config.pools().stream(), pools.stream()).anyMatch(pool -> covers(target, pool));
     }
@@ -78,6 +82,12 @@ public record DrillNames(Config config, List<PoolConfig> pools) {
                     reading);
         } else if (target instanceof DrillTarget.Link link) {
             refuse(keys, DrillPlanReader.LINK, link.name(), linkNames().stream(), reading);
+        } else if (target instanceof DrillTarget.Node && nodes.isEmpty()) {
+            reading.refuse(
+                    keys.located(DrillPlanReader.NODE).spot(),
+                    "this node has no cluster, so no other node could take over (expected: a cluster section)");
+        } else if (target instanceof DrillTarget.Node node) {
+            refuse(keys, DrillPlanReader.NODE, node.name(), nodes.stream(), reading);
         } else if (poolName != null && zones.isEmpty()) {
             refuse(keys, DrillPlanReader.POOL, poolName, pools.stream().map(PoolConfig::name), reading);
         } else if (target instanceof DrillTarget.Zone zone) {

@@ -70,6 +70,13 @@ public record DrillPlan(
                 .toList();
     }
 
+    /** The names of the cluster nodes that the plan fails. */
+    public List<String> nodes() {
+        return targets(DrillTarget.Node.class).stream()
+                .map(DrillTarget.Node::name)
+                .toList();
+    }
+
     private <T extends DrillTarget> List<T> targets(Class<T> kind) {
         return fail.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

@@ -29,7 +29,9 @@ public final class DrillPlanReader {
     static final Key<String> ADDRESS_POOL = Key.optional(
             "address-pool", literal(Scalars.name("an address pool")), "none", "The DNS address pool to fail");
     static final Key<String> LINK = Key.optional("link", literal(Scalars.name("a link")), "none", "The link to fail");
-    private static final List<Key<?>> TARGET_KEYS = List.of(ZONE, POOL, ENDPOINT, ADDRESS_POOL, LINK);
+    static final Key<String> NODE =
+            Key.optional("node", literal(Scalars.name("a node")), "none", "The cluster node that reports unready");
+    private static final List<Key<?>> TARGET_KEYS = List.of(ZONE, POOL, ENDPOINT, ADDRESS_POOL, LINK, NODE);
 
     private static final Key<Double> ERROR_RATE = Key.required(
             "error-rate", literal(Portions.finePercent()), "Share of failed requests above which the drill ends");
@@ -152,11 +154,15 @@ public final class DrillPlanReader {
         if (given.equals(List.of(LINK))) {
             return new DrillTarget.Link(keys.of(LINK));
         }
+        if (given.equals(List.of(NODE))) {
+            return new DrillTarget.Node(keys.of(NODE));
+        }
         Stream<String> names = given.stream().map(Key::name);
         reading.refuse(
                 item.spot(),
                 (given.isEmpty() ? "no target" : "not a target: " + String.join(" with ", names.toList()))
-                        + " (expected: { zone }, { pool, zone }, { pool, endpoint }, { address-pool } or { link })");
+                        + " (expected: { zone }, { pool, zone }, { pool, endpoint }, { address-pool }, { link }"
+                        + " or { node })");
         return null;
     }
 }

@@ -48,6 +48,9 @@ public final class DrillPlanText {
         if (target instanceof DrillTarget.AddressPool pool) {
             return text.quoted("address-pool", pool.name());
         }
+        if (target instanceof DrillTarget.Node node) {
+            return text.quoted("node", node.name());
+        }
         return text.quoted("link", ((DrillTarget.Link) target).name());
     }
 

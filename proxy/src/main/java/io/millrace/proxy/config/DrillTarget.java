@@ -65,4 +65,12 @@ public sealed interface DrillTarget {
             return "link " + name;
         }
     }
+
+    /** A node of the cluster. It reports unready, and still serves what reaches it. */
+    record Node(String name) implements DrillTarget {
+        @Override
+        public String toString() {
+            return "node " + name;
+        }
+    }
 }

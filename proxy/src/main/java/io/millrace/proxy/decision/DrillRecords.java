@@ -4,9 +4,12 @@ import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
+import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -41,6 +44,20 @@ public final class DrillRecords {
     /** The name of this node. */
     public String node() {
         return decisions.node();
+    }
+
+    public boolean inCluster() {
+        return decisions.inCluster();
+    }
+
+    /** The other nodes that were seen lately, each with whether it can be reached now. */
+    public SortedMap<String, Boolean> otherNodes() {
+        SortedMap<String, Boolean> reachable = new TreeMap<>();
+        decisions
+                .shared()
+                .confirmations(List.of())
+                .forEach((name, state) -> reachable.put(name, state != Confirmation.UNREACHABLE));
+        return reachable;
     }
 
     /** Hands the active leases, oldest first, to {@code follower} after every change, under the lock of the decisions. */

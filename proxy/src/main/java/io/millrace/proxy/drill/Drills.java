@@ -12,6 +12,8 @@ import io.millrace.proxy.decision.DecisionRefusedException;
 import io.millrace.proxy.decision.Delivery;
 import io.millrace.proxy.decision.DrillRecords;
 import io.millrace.proxy.decision.DrillRecords.Lease;
+import io.millrace.proxy.decision.NodeCondition;
+import io.millrace.proxy.decision.NodeConditions;
 import io.millrace.proxy.drill.DrillEnd.Reason;
 import io.millrace.proxy.health.NodeHealth;
 import io.millrace.proxy.loop.NanoClock;
@@ -26,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -55,6 +59,9 @@ public final class Drills {
     /** A flapping endpoint must not flood the alarms of a hold. */
     private static final long ALARM_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** How long a node that starts during a drill waits for the reports of its peers before it aborts the drill. */
+    private static final long PEER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /**
      * A drill on this node.
      *
@@ -71,6 +78,7 @@ public final class Drills {
             Drill drill, Lease lease, @Nullable Future<?> deadline, Map<Reason, Long> alarmNanos) {}
 
     private final DrillRecords records;
+    private final NodeConditions peers;
     private final NodeHealth health;
     private final DrillEvents events;
     private final List<DrillListener> listeners = new CopyOnWriteArrayList<>();
@@ -80,15 +88,19 @@ public final class Drills {
     /** Null until the node has its first configuration. */
     private @Nullable Config config;
 
+    private boolean awaitsPeers;
+
     private volatile @Nullable Running running;
     private volatile @Nullable State latest;
 
-    public Drills(DrillRecords records, NodeHealth health) {
+    public Drills(DrillRecords records, NodeConditions peers, NodeHealth health) {
         this.records = records;
+        this.peers = peers;
         this.health = health;
         this.events = new DrillEvents(health);
         health.alsoTrackProblems(event -> DrillEvents.isOpenAlarm(event, running()));
         records.follow(this::apply);
+        peers.listen(this::abortIfLastNode);
     }
 
     /** Add listeners before the node's decisions are opened, so that they also see a drill that resumes. */
@@ -99,6 +111,39 @@ public final class Drills {
     public @Nullable Drill running() {
         Running now = running;
         return now == null ? null : now.drill();
+    }
+
+    /** Whether this node must report unready: the drill fails it, and another ready node serves its addresses. */
+    public boolean failsThisNode() {
+        Drill drill = running();
+        return drill != null && targetsThisNode(drill) && hasSurvivor(drill);
+    }
+
+    private boolean targetsThisNode(Drill drill) {
+        return drill.plan().nodes().contains(records.node());
+    }
+
+    private boolean hasSurvivor(Drill drill) {
+        return !NodeTargets.survivors(peers.own(), peers.current(), drill.plan().nodes())
+                .isEmpty();
+    }
+
+    private void abortIfLastNode() {
+        Drill drill = running();
+        if (drill != null && !awaitsPeers && targetsThisNode(drill) && !hasSurvivor(drill)) {
+            abort(drill.id(), Reason.REAL_FAILURE, "no ready node is left to take over from node " + records.node());
+        }
+    }
+
+    /** The nodes that a plan can name, as this node sees them now. */
+    public NodeTargets nodes() {
+        SortedMap<String, Boolean> reachable = records.otherNodes();
+        SortedMap<String, NodeCondition> reports = new TreeMap<>(peers.current());
+        if (records.inCluster()) {
+            reachable.put(records.node(), true);
+            reports.put(records.node(), peers.own());
+        }
+        return new NodeTargets(reachable, reports);
     }
 
     /** The running drill, or else the last one that this process ran. */
@@ -175,9 +220,12 @@ public final class Drills {
             if (drill != null && before == null) {
                 // Only now are there alarms to receive the events.
                 events.started(drill);
+                if (targetsThisNode(drill)) {
+                    var unused = records.schedule(this::stopAwaitingPeers, PEER_WAIT_NANOS);
+                }
             } else if (drill != null && before != null) {
-                DrillNames had = new DrillNames(before, List.of());
-                DrillNames has = new DrillNames(next, List.of());
+                DrillNames had = new DrillNames(before, List.of(), List.of());
+                DrillNames has = new DrillNames(next, List.of(), List.of());
                 for (DrillTarget target : drill.plan().fail()) {
                     if (had.has(target) && !has.has(target)) {
                         abort(drill.id(), Reason.RECONFIGURED, "a reload removed " + target);
@@ -185,6 +233,11 @@ public final class Drills {
                 }
             }
         });
+    }
+
+    private void stopAwaitingPeers() {
+        awaitsPeers = false;
+        abortIfLastNode();
     }
 
     private void apply(List<Lease> leases) {
@@ -267,6 +320,8 @@ public final class Drills {
         notifyListeners(listener -> listener.onStarted(drill, resumed));
         health.setDrill(drill.plan(), !drill.hold(), drill.forced(), onRealFailure(drill));
         injectIntoDns(drill);
+        awaitsPeers = resumed;
+        abortIfLastNode();
     }
 
     private void injectIntoDns(@Nullable Drill drill) {

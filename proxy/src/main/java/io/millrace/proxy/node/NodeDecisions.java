@@ -64,7 +64,7 @@ public final class NodeDecisions implements NodePart<Decisions> {
         trafficOverrides = new TrafficOverrides(decisions);
         trafficHolds = new TrafficHolds(decisions);
         votes = new AddressVotes(decisions);
-        drills = new Drills(new DrillRecords(decisions), health);
+        drills = new Drills(new DrillRecords(decisions), peers, health);
     }
 
     private static OverrideScope defaultScope(Config config) {

@@ -148,6 +148,11 @@ final class NodeDrillReports implements NodePart<DrillReports> {
         }
 
         @Override
+        public boolean ready() {
+            return node.decisions().peers().own().ready();
+        }
+
+        @Override
         public void flushTallies() {
             node.workers().ledger().addUp(NanoClock.now());
         }

@@ -35,6 +35,7 @@ final class DrillPlanReaderTest {
               - { pool: web, endpoint: "[2001:db8:0::1]:80" }
               - { pool: web, endpoint: App.Example.com:80 }
               - { pool: web, endpoint: localhost:81 }
+              - { node: lb-1 }
             depth: state
             duration: 10m
             abort: { error-rate: 0.07%, window: 10s }
@@ -42,15 +43,16 @@ final class DrillPlanReaderTest {
             """;
 
     private static DrillPlan read(String text) throws InvalidPlanException {
-        return DrillPlanReader.read("plan.yaml", text, new DrillNames(CONFIG, CONFIG.pools()));
+        return DrillPlanReader.read("plan.yaml", text, new DrillNames(CONFIG, CONFIG.pools(), List.of("lb-1", "lb-2")));
     }
 
     @Test
     void readsEveryKey() throws InvalidPlanException {
         DrillPlan plan = read(PLAN);
 
-        assertThat(plan.fail()).hasSize(6).contains(new DrillTarget.Zone(null, "zone-a"));
+        assertThat(plan.fail()).hasSize(7).contains(new DrillTarget.Zone(null, "zone-a"));
         assertThat(plan.addressPools()).containsExactly("singapore");
+        assertThat(plan.nodes()).containsExactly("lb-1");
         assertThat(plan.duration()).hasMinutes(10);
         assertThat(plan.abort()).isEqualTo(new DrillPlan.Abort(0.07 / 100, Duration.ofSeconds(10)));
         assertThat(plan.expect())
@@ -76,6 +78,8 @@ final class DrillPlanReaderTest {
             fail: [ { pool: web, endpoint: 10.0.0.2:80 } ]    | 1:32: fail[0].endpoint: unknown endpoint   | did you mean "10.0.0.1:80"
             fail: [ { address-pool: singapur } ]              | 1:25: fail[0].address-pool: unknown        | did you mean "singapore"
             fail: [ { link: vpn } ]                           | 1:17: fail[0].link: unknown link "vpn"     | this node has none
+            fail: [ { node: lb1 } ]                           | 1:17: fail[0].node: unknown node "lb1"     | did you mean "lb-1"
+            fail: [ { node: lb-1, pool: web } ]               | 1:9: fail[0]: not a target: pool with node | { node }
             fail: [ { pool: web } ]                           | 1:9: fail[0]: not a target: pool           | { pool, zone }
             fail: []                                          | 1:7: fail: empty list                      | 1..256
             name: x                                           | 1:1: missing key "fail"                    | targets
@@ -90,6 +94,13 @@ final class DrillPlanReaderTest {
         assertThatThrownBy(() -> read(plan))
                 .hasMessageStartingWith("plan.yaml:" + start)
                 .hasMessageContaining(hint);
+    }
+
+    @Test
+    void aNodeNeedsACluster() {
+        DrillNames alone = new DrillNames(CONFIG, CONFIG.pools(), List.of());
+        assertThatThrownBy(() -> DrillPlanReader.read("plan.yaml", "fail: { node: lb-1 }", alone))
+                .hasMessageStartingWith("plan.yaml:1:15: fail.node: this node has no cluster");
     }
 
     @Test

@@ -6,12 +6,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Resamples the recordings into the evenly spaced rates of a report's chart. Pure. */
 @NullMarked
 final class ChartData {
     private static final int MAX_STEPS = 300;
+    private static final int MAX_NODES = 24;
     private static final long MIN_STEP_MILLIS = 250;
     /** With thin traffic, steps are longer so that each has about this many requests. */
     private static final double REQUESTS_PER_STEP = 10;
@@ -35,7 +37,7 @@ final class ChartData {
     }
 
     /** The start of the drill falls between two steps, so that the switch shows as an edge. */
-    static Chart of(Totals totals, long lastMillis) {
+    static Chart of(Totals totals, List<String> failedNodes, long lastMillis) {
         ChartData data = new ChartData(totals, lastMillis);
         return new Chart(
                 data.firstStep * data.stepMillis,
@@ -43,6 +45,7 @@ final class ChartData {
                 data.lines(Series.Kind.ZONE),
                 data.lines(Series.Kind.LINK),
                 data.lines(Series.Kind.ADDRESS_POOL),
+                failedNodes.isEmpty() ? List.of() : data.nodes(failedNodes),
                 data.rates(from -> totals.rate(Timeline.FAILED, from, from + data.stepMillis)));
     }
 
@@ -52,6 +55,22 @@ final class ChartData {
                         .thenComparing(Series::name))
                 .map(series -> new ChartLine(
                         series.name(), series.target(), rates(from -> totals.rate(series, from, from + stepMillis))))
+                .toList();
+    }
+
+    private List<ChartLine> nodes(List<String> failed) {
+        return Stream.concat(
+                        failed.stream(),
+                        totals.recordings().map(Recording::node).sorted())
+                .distinct()
+                .limit(MAX_NODES)
+                .map(node -> {
+                    Totals own = totals.of(List.of(node));
+                    return new ChartLine(
+                            node,
+                            failed.contains(node),
+                            rates(from -> own.rate(Timeline.REQUESTS, from, from + stepMillis)));
+                })
                 .toList();
     }
 

@@ -58,6 +58,9 @@ public record DrillReport(
         @JsonPropertyDescription("Empty unless the drill fails a link")
         List<LinkLoad> links,
 
+        @JsonPropertyDescription("Empty unless the drill fails a node")
+        List<FailedNode> failedNodes,
+
         List<DnsChange> dns,
         List<NodeResult> nodes,
         Chart chart) {
@@ -167,6 +170,16 @@ public record DrillReport(
             @JsonPropertyDescription("0 unless each of the links declares one")
             long bandwidth) {}
 
+    /** When a node that the drill fails changed its readiness. A time is missing if the change was not seen. */
+    public record FailedNode(
+            String name,
+
+            @JsonPropertyDescription("From the start until it reported unready") @Nullable
+            Long unreadyMillis,
+
+            @JsonPropertyDescription("From the rollback until it was ready again") @Nullable
+            Long readyMillis) {}
+
     /** What one node contributed. */
     public record NodeResult(
             String name,
@@ -197,9 +210,13 @@ public record DrillReport(
             List<ChartLine> zones,
             List<ChartLine> links,
             List<ChartLine> addressPools,
+
+            @JsonPropertyDescription("Empty unless the drill fails a node")
+            List<ChartLine> nodes,
+
             List<Double> failed) {}
 
-    /** The traffic of one zone, link or address pool. */
+    /** The traffic of one zone, link, address pool or node. */
     public record ChartLine(String name, boolean failed, List<Double> rates) {}
 
     /** The same report from a process that stopped before it had finished measuring. */
@@ -231,6 +248,7 @@ public record DrillReport(
                 zones,
                 addressPools,
                 links,
+                failedNodes,
                 dns,
                 nodes,
                 chart);

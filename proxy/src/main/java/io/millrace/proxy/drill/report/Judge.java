@@ -3,6 +3,7 @@ package io.millrace.proxy.drill.report;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.drill.DrillEnd;
 import io.millrace.proxy.drill.report.DrillReport.Expectation;
+import io.millrace.proxy.drill.report.DrillReport.FailedNode;
 import io.millrace.proxy.drill.report.DrillReport.NodeResult;
 import io.millrace.proxy.drill.report.DrillReport.NodeResult.Coverage;
 import io.millrace.proxy.drill.report.DrillReport.RequestCounts;
@@ -26,7 +27,7 @@ final class Judge {
     /**
      * The measurements.
      *
-     * @param hasEndpoints whether the drill fails endpoints or links, and not only address pools
+     * @param hasEndpoints whether the drill fails endpoints or links, and not only address pools or nodes
      * @param diverted the requests that would have gone to the targets during the drill
      * @param restoredMillis from the rollback until the routing was as before; null if it is not
      */
@@ -35,6 +36,7 @@ final class Judge {
             RequestCounts counts,
             List<DnsChange> dns,
             List<NodeResult> nodes,
+            List<FailedNode> failedNodes,
             boolean hasEndpoints,
             double diverted,
             @Nullable Long restoredMillis) {}
@@ -100,17 +102,21 @@ final class Judge {
                 .collect(Collectors.joining(", "));
     }
 
+    private boolean movesRequests() {
+        return evidence.hasEndpoints() || !evidence.failedNodes().isEmpty();
+    }
+
     /** DNS answers are timed at their source, so one query shows that the server is in use. */
     private boolean enoughTraffic() {
         RequestCounts counts = evidence.counts();
-        return evidence.hasEndpoints() ? counts.total() >= MIN_REQUESTS : counts.dnsQueries() > 0;
+        return movesRequests() ? counts.total() >= MIN_REQUESTS : counts.dnsQueries() > 0;
     }
 
     private String trafficText() {
-        if (!evidence.hasEndpoints() && plan.addressPools().isEmpty()) {
+        if (!movesRequests() && plan.addressPools().isEmpty()) {
             return "no pool uses the targets";
         }
-        return evidence.hasEndpoints()
+        return movesRequests()
                 ? Units.count(evidence.counts().total(), "request") + " during the drill (expected: at least "
                         + MIN_REQUESTS + ")"
                 : "no DNS query for a service during the drill";
@@ -158,7 +164,7 @@ final class Judge {
 
     private List<Timing> moved() {
         List<Timing> timings = new ArrayList<>();
-        if (evidence.hasEndpoints()) {
+        if (movesRequests()) {
             timings.add(
                     evidence.diverted() < MIN_DIVERTED
                             ? Timing.unknown("too little traffic for the targets")
@@ -182,7 +188,19 @@ final class Judge {
         if (!evidence.dns().isEmpty()) {
             timings.add(dns(DnsChange::returnMillis, "not returned"));
         }
+        evidence.failedNodes().forEach(node -> timings.add(readyAgain(node)));
         return timings;
+    }
+
+    /** A node has returned when it is ready. Whether its traffic follows is up to VRRP or BGP. */
+    private Timing readyAgain(FailedNode node) {
+        Long millis = node.readyMillis();
+        if (millis != null) {
+            return new Timing(millis, true, node.name() + " ready after " + Units.time(millis));
+        }
+        return allNodesMeasured()
+                ? Timing.of(null, node.name() + " not ready")
+                : Timing.unknown(node.name() + " not seen ready");
     }
 
     /** The slowest policy. Its clients follow only when the old answer has expired in their resolvers. */
@@ -235,8 +253,18 @@ final class Judge {
     private List<String> notes(boolean returning) {
         List<String> notes = new ArrayList<>();
         Long restored = evidence.restoredMillis();
-        if (evidence.hasEndpoints() && enoughTraffic() && evidence.diverted() < MIN_DIVERTED) {
+        if (movesRequests() && enoughTraffic() && evidence.diverted() < MIN_DIVERTED) {
             notes.add("There was too little traffic for the targets to time its move.");
+        } else if (!plan.nodes().isEmpty() && enoughTraffic() && times.move90Millis() == null) {
+            notes.add("The traffic did not leave the targets. Check that Keepalived, BIRD or the balancer in front"
+                    + " follows /ready.");
+        }
+        for (FailedNode node : evidence.failedNodes()) {
+            notes.add(
+                    node.readyMillis() == null
+                            ? "Node " + node.name() + " had not been seen ready again when this report was made."
+                            : "Node " + node.name() + " is ready again. Its traffic need not return: with VRRP and no"
+                                    + " preempt, the address stays where it is.");
         }
         if (!plan.addressPools().isEmpty() && evidence.dns().isEmpty() && allNodesMeasured()) {
             notes.add("No DNS policy answered with the failed address pools, so no answer had to change.");
@@ -244,7 +272,7 @@ final class Judge {
         evidence.nodes().stream()
                 .filter(node -> node.state() == Coverage.UNREACHABLE)
                 .forEach(node -> notes.add("Node " + node.name() + " was unreachable throughout, and is not counted."));
-        if (returning) {
+        if (returning && plan.nodes().size() < plan.fail().size()) {
             notes.add("Traffic was still returning when this report was made. For the time to return, run"
                     + " `millrace drill report` later.");
         } else if (evidence.hasEndpoints() && times.returnMillis() == null) {

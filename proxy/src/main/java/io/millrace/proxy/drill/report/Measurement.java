@@ -149,7 +149,8 @@ final class Measurement {
         }
         Totals totals = recordings.totals(own, drill.startedAt());
         DrillReport report = new ReportBuilder(drill, cause, totals).build(peers, prediction, complete, returning);
-        progress = DrillProgress.of(report, totals);
+        progress = DrillProgress.of(
+                report, NodeShift.asTargets(totals, drill.plan().nodes()));
         return report;
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Measures one drill on this node, from the baseline until traffic has returned.
  *
  * <p>It counts the pools that have a target. A drill of address pools alone counts all pools, since the addresses may be
- * this node's own listeners. Threading: any thread but a worker or the health loop.
+ * this node's own listeners. So does a drill that fails a node. Threading: any thread but a worker or the health loop.
  */
 @NullMarked
 final class Recorder {
@@ -41,6 +41,7 @@ final class Recorder {
     private final boolean resumed;
     private final TrafficSource source;
     private final boolean allPools;
+    private final boolean failsThisNode;
     private final Map<String, PoolTargets> targets = new HashMap<>();
     private final Map<String, Double> routedShares = new HashMap<>();
     private final Map<String, Double> measuredShares = new HashMap<>();
@@ -61,6 +62,8 @@ final class Recorder {
     private @Nullable Long detectedMillis;
     private @Nullable Long endMillis;
     private @Nullable Long restoredMillis;
+    private @Nullable Long unreadyMillis;
+    private @Nullable Long readyMillis;
     private long atTargetsWhenRestored;
     private boolean finished;
 
@@ -71,7 +74,9 @@ final class Recorder {
         this.resumed = resumed;
         this.source = source;
         DrillPlan plan = drill.plan();
-        allPools = plan.addressPools().size() == plan.fail().size();
+        allPools = plan.addressPools().size() == plan.fail().size()
+                || !plan.nodes().isEmpty();
+        failsThisNode = plan.nodes().contains(node);
         dns = new DnsWatch(plan.addressPools(), dnsStatus());
         DrillPlan.Abort abort = plan.abort();
         errors = abort == null ? null : new ErrorWindow(abort);
@@ -112,16 +117,31 @@ final class Recorder {
         if (writer.full()) {
             writer.thin(recording());
         }
+        if (failsThisNode) {
+            watchReadiness(millis);
+        }
         if (endMillis != null) {
             watchReturn(millis, endMillis);
             return null;
         }
         peaks.update(last, source);
         linkPeaks.update(last.nanos());
-        if (detectedMillis == null && dns.detected() && holdsInAllPools(millis, (pool, status) -> pool.out(status))) {
+        boolean nodeOut = !failsThisNode || unreadyMillis != null;
+        if (detectedMillis == null
+                && nodeOut
+                && dns.detected()
+                && holdsInAllPools(millis, (pool, status) -> pool.out(status))) {
             detectedMillis = millis;
         }
         return checkErrors(millis);
+    }
+
+    private void watchReadiness(long millis) {
+        if (endMillis == null && unreadyMillis == null && !source.ready()) {
+            unreadyMillis = millis;
+        } else if (endMillis != null && readyMillis == null && source.ready()) {
+            readyMillis = millis;
+        }
     }
 
     private @Nullable String checkErrors(long millis) {
@@ -142,7 +162,8 @@ final class Recorder {
                 !hasEndpoints || writer.count(Timeline.AT_TARGETS) - atTargetsWhenRestored >= CONFIRMING_REQUESTS;
         boolean confirmed = restoredMillis != null
                 && millis - restoredMillis >= (confirming ? MIN_CONFIRM_MILLIS : MAX_CONFIRM_MILLIS);
-        finished = (confirmed && dns.returned()) || millis - rollbackMillis >= RETURN_LIMIT_MILLIS;
+        boolean nodeBack = !failsThisNode || readyMillis != null;
+        finished = (confirmed && nodeBack && dns.returned()) || millis - rollbackMillis >= RETURN_LIMIT_MILLIS;
     }
 
     /** Asks the health thread only after a change of the routing, and once in a while. Otherwise it returns false. */
@@ -203,7 +224,8 @@ final class Recorder {
                 dns.changes(),
                 peaks.zones(),
                 peaks.addressPools(),
-                linkPeaks.all(node));
+                linkPeaks.all(node),
+                failsThisNode ? List.of(new DrillReport.FailedNode(node, unreadyMillis, readyMillis)) : List.of());
     }
 
     private long record(Counters now) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param detectedMillis when all targets were out of service
  * @param restoredMillis when the routing gave the targets their former share again
  * @param finished whether the node has stopped measuring
+ * @param failedNodes this node if the drill fails it, with both times counted from the start; otherwise empty
  * @param series the names of the timeline's counters from {@link Timeline#FIRST_SERIES} on
  * @param dns the policies that answered with a target, with the times at which that changed
  */
@@ -35,7 +36,8 @@ record Recording(
         List<DnsChange> dns,
         List<LoadPeaks.Peak> peaks,
         Map<String, Workload> addressPoolPeaks,
-        List<DrillReport.LinkLoad> links) {
+        List<DrillReport.LinkLoad> links,
+        List<DrillReport.FailedNode> failedNodes) {
 
     /** How far a node has come. */
     enum Stage {
@@ -71,7 +73,8 @@ record Recording(
                 dns,
                 peaks,
                 addressPoolPeaks,
-                links);
+                links,
+                failedNodes);
     }
 
     /** The index of a series in the timeline. One that the node lacks gets an index that always counts 0. */

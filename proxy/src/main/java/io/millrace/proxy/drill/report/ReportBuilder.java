@@ -21,6 +21,8 @@ final class ReportBuilder {
     private final Drill drill;
     private final @Nullable DrillEnd end;
     private final Totals totals;
+    /** Without the requests to failed nodes as targets, since those need not return. */
+    private final Totals returnable;
     /** The rollback, or the present while the drill runs. */
     private final long endMillis;
 
@@ -28,7 +30,8 @@ final class ReportBuilder {
     ReportBuilder(Drill drill, @Nullable DrillEnd end, Totals totals) {
         this.drill = drill;
         this.end = end;
-        this.totals = totals;
+        this.totals = NodeShift.asTargets(totals, drill.plan().nodes());
+        this.returnable = totals;
         Long rollback = totals.endMillis();
         this.endMillis = rollback == null ? totals.commonMillis() : rollback;
     }
@@ -47,6 +50,9 @@ final class ReportBuilder {
         RequestCounts counts = counts();
         List<NodeResult> nodes = NodeCoverage.of(totals, peers, end != null);
         Long restored = totals.rolledBack().latest(Recording::restoredMillis);
+        List<DrillReport.FailedNode> failedNodes = drill.plan().nodes().stream()
+                .map(node -> NodeShift.readiness(totals, node, endMillis))
+                .toList();
         Judge judge = new Judge(
                 drill.plan(),
                 new Judge.Evidence(
@@ -54,6 +60,7 @@ final class ReportBuilder {
                         counts,
                         dns,
                         nodes,
+                        failedNodes,
                         totals.recordings().anyMatch(Recording::hasEndpoints),
                         diverted(times),
                         restored == null ? null : (Long) (restored - endMillis)));
@@ -90,9 +97,13 @@ final class ReportBuilder {
                 totals.recordings()
                         .flatMap(recording -> recording.links().stream())
                         .toList(),
+                failedNodes,
                 dns,
                 nodes,
-                ChartData.of(totals, returning || end == null ? totals.commonMillis() : totals.lastMillis()));
+                ChartData.of(
+                        totals,
+                        drill.plan().nodes(),
+                        returning || end == null ? totals.commonMillis() : totals.lastMillis()));
     }
 
     /** Only the traffic after the detection can show that a move has failed. */
@@ -112,7 +123,7 @@ final class ReportBuilder {
 
     private ShiftTimes times(List<DnsChange> dns, boolean returnMeasured) {
         DnsChange slowest = dns.stream().reduce(DnsChange::slowest).orElse(null);
-        Totals rolledBack = totals.rolledBack();
+        Totals rolledBack = returnable.rolledBack();
         Long returned = returnMeasured
                 ? TrafficShift.returned(rolledBack, endMillis, rolledBack.latest(Recording::restoredMillis))
                 : null;

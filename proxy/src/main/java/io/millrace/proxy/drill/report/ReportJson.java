@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +18,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.NullMarked;
@@ -58,11 +60,22 @@ final class ReportJson {
     }
 
     static <T> T read(JsonNode json, Class<T> type) throws IOException {
+        for (String holder : List.of("", "/report", "/recording")) {
+            addIfMissing(json.at(holder), "failedNodes");
+            addIfMissing(json.at(holder + "/chart"), "nodes");
+        }
         T value = MAPPER.treeToValue(json, type);
         if (value == null) {
             throw new IOException("no content");
         }
         return value;
+    }
+
+    /** Every member is required, but releases that could not fail a node did not write these lists. */
+    private static void addIfMissing(JsonNode holder, String list) {
+        if (holder instanceof ObjectNode object && !object.has(list)) {
+            object.putArray(list);
+        }
     }
 
     static byte[] compress(Object value) {

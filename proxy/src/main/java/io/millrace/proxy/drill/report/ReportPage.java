@@ -63,6 +63,9 @@ public final class ReportPage {
 
     private void charts(DrillReport report) {
         Chart chart = report.chart();
+        if (!chart.nodes().isEmpty()) {
+            TrafficChart.nodes(report).write(page);
+        }
         if (!chart.links().isEmpty()) {
             TrafficChart.links(report).write(page);
         }

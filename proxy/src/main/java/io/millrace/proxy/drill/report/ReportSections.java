@@ -59,15 +59,26 @@ final class ReportSections {
         ShiftTimes times = report.times();
         String notBack = report.returning() ? "still returning" : NONE;
         List<Fact> facts = new ArrayList<>();
-        facts.add(new Fact(
-                "Time to detect",
-                time(times.detectMillis(), NONE),
-                report.depth() == DrillPlan.Depth.STATE ? "marked down, not probed" : "by health checks"));
+        boolean onlyNodes = report.failedNodes().size() == report.targets().size();
+        if (!onlyNodes) {
+            facts.add(new Fact(
+                    "Time to detect",
+                    time(times.detectMillis(), NONE),
+                    report.depth() == DrillPlan.Depth.STATE ? "marked down, not probed" : "by health checks"));
+        }
+        report.failedNodes()
+                .forEach(node ->
+                        facts.add(new Fact("Node " + node.name() + " unready", time(node.unreadyMillis(), NONE), "")));
         if (report.requests().baselineShare() > 0 || report.dns().isEmpty()) {
             facts.add(new Fact("Time to move 50 %", time(times.move50Millis(), NONE), ""));
             facts.add(new Fact("Time to move 90 %", time(times.move90Millis(), NONE), ""));
-            facts.add(new Fact("Time to return", time(times.returnMillis(), notBack), "from the rollback"));
+            if (!onlyNodes) {
+                facts.add(new Fact("Time to return", time(times.returnMillis(), notBack), "from the rollback"));
+            }
         }
+        report.failedNodes()
+                .forEach(node -> facts.add(new Fact(
+                        "Node " + node.name() + " ready again", time(node.readyMillis(), NONE), "from the rollback")));
         report.dns().stream().mapToInt(DnsChange::ttlSeconds).max().ifPresent(ttl -> {
             String remark = "plus a TTL of " + ttl + " s";
             facts.add(new Fact("DNS changed", time(times.dnsChangeMillis(), NONE), remark));

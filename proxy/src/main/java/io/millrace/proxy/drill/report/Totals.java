@@ -107,6 +107,13 @@ final class Totals {
                 .toList());
     }
 
+    /** The same with only these nodes. */
+    Totals of(List<String> nodes) {
+        return new Totals(parts.stream()
+                .filter(part -> nodes.contains(part.recording().node()))
+                .toList());
+    }
+
     /** The requests that would have gone to the targets without the drill. */
     double expected(long fromMillis, long toMillis) {
         return between(Timeline.EXPECTED, fromMillis, toMillis) / Timeline.SCALE;

@@ -78,6 +78,17 @@ final class TrafficChart {
                 .marked("90 % moved", times.move90Millis(), times.returnMillis());
     }
 
+    static TrafficChart nodes(DrillReport report) {
+        return new TrafficChart(
+                        "Traffic by node",
+                        "requests per second",
+                        report,
+                        report.chart().nodes(),
+                        List.of(),
+                        160)
+                .marked("90 % moved", report.times().move90Millis(), null);
+    }
+
     static TrafficChart dnsAnswers(DrillReport report) {
         List<ChartLine> pools = report.chart().addressPools();
         ShiftTimes times = report.times();

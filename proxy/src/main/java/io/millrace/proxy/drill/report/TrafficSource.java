@@ -21,6 +21,9 @@ public interface TrafficSource {
     /** The state of all pools. It waits for the health thread. */
     List<PoolStatus> health();
 
+    /** Whether this node reports ready. It does not block. */
+    boolean ready();
+
     /** Brings the endpoints' byte counts up to date. */
     void flushTallies();
 

@@ -117,8 +117,8 @@ export class DrillDialog extends FormDialog {
       if (plan === this.plan()) {
         this.previewed = plan;
         this.result.replaceChildren(...previewOf(preview));
-        this.force.hidden = preview.refusals.length === 0;
-        this.button.disabled = false;
+        this.force.hidden = preview.refusals.length === 0 || !preview.forceable;
+        this.button.disabled = !preview.forceable;
       }
     } catch (error) {
       say(this.error, error.message);

@@ -3,7 +3,7 @@
 import {growthOf, loadOf} from './capacity.js';
 import {el, sign} from './dom.js';
 import {sentence} from './gtm.js';
-import {count, lasting, percent} from './words.js';
+import {count, lasting, list, percent} from './words.js';
 
 const TABLES_SHOWN = 20;
 
@@ -31,7 +31,7 @@ function load(destination) {
 }
 
 /** The elements that show a response of `drills/preview`. */
-export function previewOf({refusals, warnings, impact}) {
+export function previewOf({targets, refusals, warnings, impact, nodes}) {
   const addressPools = new Map(impact.addressPools.map((pool) => [pool.name, pool]));
   const affected = ({affected}) => affected;
   const tables = [
@@ -45,7 +45,9 @@ export function previewOf({refusals, warnings, impact}) {
   ];
   return [
     ...refusals.map((refusal) => notice('bad', el('strong', {}, 'Refused.'), ` ${sentence(refusal)}.`)),
-    ...refusals.length === 0 && VERDICTS[impact.carried] ? [notice(...VERDICTS[impact.carried])] : [],
+    ...nodes.filter(({survivors}) => survivors.length > 0)
+      .map(({name, survivors}) => notice('good', `Node ${name} would report unready. Ready to take over: ${list(survivors)}.`)),
+    ...refusals.length === 0 && nodes.length < targets.length && VERDICTS[impact.carried] ? [notice(...VERDICTS[impact.carried])] : [],
     ...warnings.map((warning) => notice('warn', `${sentence(warning)}.`)),
     ...tables.slice(0, TABLES_SHOWN).map((build) => build()),
     ...tables.length > TABLES_SHOWN ? [el('p', {class: 'quiet'}, `millrace drill preview lists all ${count(tables.length)} pools and policies.`)] : [],

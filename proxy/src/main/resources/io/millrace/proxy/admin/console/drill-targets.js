@@ -12,6 +12,7 @@ function targetsOf(picture, addressPools) {
     ...picture.zones.map(({name}) => ({label: `zone ${name}`, entry: {zone: name}})),
     ...addressPools.map(({name}) => ({label: `address pool ${name}`, entry: {'address-pool': name}})),
     ...picture.links.map(({name}) => ({label: `link ${name}`, entry: {link: name}})),
+    ...[...picture.members].sort().map((name) => ({label: `node ${name}`, entry: {node: name}})),
     ...picture.zones.flatMap((zone) => zone.parts.length > 1 ? zone.parts : [])
       .map(({pool, name}) => ({label: `zone ${name} of ${pool}`, entry: {pool, zone: name}})),
     ...parts.flatMap(({pool, endpoints}) => endpoints.map(({name}) => ({label: `endpoint ${name} of ${pool}`, entry: {pool, endpoint: name}}))),
@@ -23,7 +24,7 @@ export class TargetPicker {
   constructor(get) {
     this.get = get;
     this.chosen = new Map();
-    this.filter = el('input', {type: 'search', placeholder: 'Find a zone, address pool, link or endpoint', 'aria-label': 'Find a target',
+    this.filter = el('input', {type: 'search', placeholder: 'Find a zone, address pool, link, node or endpoint', 'aria-label': 'Find a target',
       on: {input: () => this.refresh()}});
     const list = el('div', {class: 'targets'});
     this.rows = new Following(list, (target) => new TargetRow(target, this.chosen));

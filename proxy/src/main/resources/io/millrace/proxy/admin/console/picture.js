@@ -43,6 +43,7 @@ export function pictureOf(report, history) {
     total: sum(pools, (pool) => pool.total),
     events: report.events.map((event) => eventOf(event, pools)),
     account: accountOf(report),
+    members: report.cluster?.members ?? [],
     unreachable: report.cluster?.unreachable ?? [],
     relayed: report.cluster?.peers.filter(({via}) => via?.length) ?? [],
     remembering: report.sessions.map(({pool}) => pool),

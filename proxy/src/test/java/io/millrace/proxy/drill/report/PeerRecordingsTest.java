@@ -2,6 +2,9 @@ package io.millrace.proxy.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -56,6 +59,17 @@ class PeerRecordingsTest {
         assertThat(deliver(3_000, 9_010)).isTrue();
         assertThat(offsets()).containsExactly(0L, 0L, 6_000L);
         assertThat(recordings.rolledBack(List.of("n2"))).isTrue();
+    }
+
+    @Test
+    void theRecordingOfAReleaseWithoutNodeTargetsCounts() throws IOException {
+        JsonNode message = ReportJson.tree(ReportJson.write(new PeerRecordings.Message(0, peer.recording())));
+        assertThat(((ObjectNode) message.get("recording")).remove("failedNodes"))
+                .isNotNull();
+
+        recordings.receive(Map.of("n2", ByteBuffer.wrap(ReportJson.compress(message))), 0);
+
+        assertThat(offsets()).hasSize(2);
     }
 
     @Test

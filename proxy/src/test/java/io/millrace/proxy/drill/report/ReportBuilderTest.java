@@ -52,6 +52,71 @@ class ReportBuilderTest {
         }
     }
 
+    /** n1 holds the virtual address until {@code moveMillis}, and n2 from then on. */
+    private DrillReport nodeReport(String target, long moveMillis, Long readyMillis) {
+        SimulatedNode standby = named("n2");
+        for (SimulatedNode each : List.of(node, standby)) {
+            each.hasEndpoints = false;
+            each.share = 0;
+            if (each.name.equals(target)) {
+                each.failedNodes = List.of(new DrillReport.FailedNode(target, 20L, readyMillis));
+            }
+        }
+        node.servesUntilMillis = moveMillis;
+        standby.servesFromMillis = moveMillis;
+        DrillPlan.Expect expect = new DrillPlan.Expect(null, Duration.ofSeconds(5), Duration.ofSeconds(1), 0);
+        Drill drill = SimulatedNode.drill("lose-node", new DrillTarget.Node(target), expect);
+        return SimulatedNode.report(drill, EXPIRED, Map.of(), node, standby);
+    }
+
+    @Test
+    void aFailedNodePassesAlthoughItsTrafficDoesNotReturn() {
+        DrillReport report = nodeReport("n1", 2_000, 10_040L);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.PASSED);
+        assertThat(report.times().move90Millis()).isCloseTo(2_000, within(100L));
+        assertThat(report.failedNodes()).containsExactly(new DrillReport.FailedNode("n1", 20L, 40L));
+        assertThat(ReportText.of(report))
+                .containsPattern("Node n1 unready +20 ms")
+                .containsPattern("Node n1 ready again +40 ms")
+                .doesNotContain("Time to return");
+        assertThat(ReportPage.of(report)).contains("Traffic by node", "n1 (drill target)");
+    }
+
+    @Test
+    void aNodeThatKeepsItsTrafficOrStaysUnreadyFails() {
+        DrillReport kept = nodeReport("n1", Long.MAX_VALUE, 10_040L);
+        assertThat(kept.summary()).isEqualTo("Expectations not met: traffic-moved-within.");
+        assertThat(kept.notes()).anyMatch(note -> note.contains("follows /ready"));
+
+        assertThat(nodeReport("n1", 2_000, null).summary()).isEqualTo("Expectations not met: traffic-returned-within.");
+    }
+
+    @Test
+    void aFailedStandbyHasNoTrafficToMove() {
+        assertThat(nodeReport("n2", Long.MAX_VALUE, 10_040L).summary())
+                .isEqualTo("Too little traffic to judge traffic-moved-within.");
+    }
+
+    @Test
+    void aFailedNodeAndAFailedZoneHaveMovedWhenBothHave() {
+        SimulatedNode standby = named("n2");
+        node.failedNodes = List.of(new DrillReport.FailedNode("n1", 20L, 10_040L));
+        node.servesUntilMillis = 3_000;
+        standby.servesFromMillis = 3_000;
+        Drill zone = SimulatedNode.drill("lose-both", DrillPlan.Expect.NONE);
+        List<DrillTarget> both = List.of(new DrillTarget.Zone(null, "a"), new DrillTarget.Node("n1"));
+        DrillPlan plan =
+                new DrillPlan("both", both, DrillPlan.Depth.STATE, Duration.ofSeconds(10), null, DrillPlan.Expect.NONE);
+        Drill drill = new Drill(zone.id(), plan, false, false, "n1", zone.origin());
+
+        ShiftTimes times =
+                SimulatedNode.report(drill, EXPIRED, Map.of(), node, standby).times();
+
+        assertThat(times.move90Millis()).isCloseTo(3_000, within(100L));
+        assertThat(times.returnMillis()).isCloseTo(2_000, within(100L));
+    }
+
     @Test
     void aLongDrillKeepsItsTimesAndCountsInALimitedNumberOfSamples() {
         node.ratePerSecond = 100;

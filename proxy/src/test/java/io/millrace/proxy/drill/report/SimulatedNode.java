@@ -36,6 +36,12 @@ final class SimulatedNode {
     int failures;
     long seed = 1;
     List<DnsChange> dns = List.of();
+    boolean hasEndpoints = true;
+    List<DrillReport.FailedNode> failedNodes = List.of();
+    /** The node receives requests only between these instants. */
+    long servesFromMillis = Long.MIN_VALUE;
+
+    long servesUntilMillis = Long.MAX_VALUE;
 
     static Drill drill(String planName, DrillPlan.Expect expect) {
         return drill(planName, new DrillTarget.Zone(null, "a"), expect);
@@ -62,6 +68,9 @@ final class SimulatedNode {
         double next = -3_000;
         for (long millis = -3_000; millis <= lastMillis; millis += Recorder.INTERVAL_MILLIS) {
             for (; ratePerSecond > 0 && next < (double) millis; next += 2_000 * random.nextDouble() / ratePerSecond) {
+                if (next < (double) servesFromMillis || next >= (double) servesUntilMillis) {
+                    continue;
+                }
                 boolean toTarget =
                         (next < (double) leaveMillis || next >= (double) backMillis) && random.nextDouble() < share;
                 counts[Timeline.REQUESTS]++;
@@ -86,7 +95,7 @@ final class SimulatedNode {
                 name,
                 startWallMillis,
                 resumed,
-                true,
+                hasEndpoints,
                 leaveMillis <= Math.min(nowMillis, endMillis) ? leaveMillis : null,
                 endMillis <= nowMillis ? endMillis : null,
                 backMillis <= nowMillis ? backMillis : null,
@@ -96,6 +105,7 @@ final class SimulatedNode {
                 dns,
                 List.of(),
                 Map.of(),
-                List.of());
+                List.of(),
+                failedNodes);
     }
 }

@@ -1,0 +1,61 @@
+package io.millrace.proxy.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.decision.NodeCondition;
+import io.millrace.proxy.decision.NodeCondition.State;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class NodeTargetsTest {
+
+    private final NodeTargets cluster = new NodeTargets(new TreeMap<>(), new TreeMap<>());
+
+    NodeTargetsTest() {
+        add("a", State.READY, 1);
+        add("b", State.READY, 1);
+    }
+
+    private void add(String name, State state, long addresses) {
+        cluster.reachable().put(name, true);
+        cluster.reports().put(name, new NodeCondition(state, addresses, Set.of(), Map.of(), Map.of()));
+    }
+
+    @Test
+    void onlyAReadyNodeOutsideThePlanWithTheSameAddressesTakesOver() {
+        add("other-region", State.READY, 2);
+        add("unready", State.YIELDING, 1);
+
+        assertThat(cluster.survivors("a", List.of("a"))).containsExactly("b");
+        assertThat(cluster.refusals(List.of("a"))).isEmpty();
+        assertThat(cluster.refusals(List.of("a", "b"))).hasSize(2).allMatch(why -> why.startsWith("no ready node"));
+        assertThat(cluster.refusals(List.of("a", "other-region")))
+                .singleElement()
+                .asString()
+                .contains("take over from node other-region");
+    }
+
+    @Test
+    void anUnreachableNodeMattersOnlyAsATarget() {
+        cluster.reachable().put("gone", false);
+
+        assertThat(cluster.refusals(List.of("a"))).isEmpty();
+        assertThat(cluster.refusals(List.of("gone"))).singleElement().asString().contains("gone is unreachable");
+    }
+
+    @Test
+    void anOlderReleasePreventsOnlyDrillsOfNodes() {
+        cluster.reachable().put("old", true);
+
+        assertThat(cluster.refusals(List.of())).isEmpty();
+        for (String target : List.of("old", "a")) {
+            assertThat(cluster.refusals(List.of(target)))
+                    .singleElement()
+                    .asString()
+                    .contains("old is too old");
+        }
+    }
+}
