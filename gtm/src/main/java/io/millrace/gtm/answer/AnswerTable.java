@@ -129,6 +129,11 @@ public final class AnswerTable {
         return service.sources().match(routingGeo, query);
     }
 
+    /** The policy that {@link #resolve} follows for a query. */
+    public PolicyStatus policy(IndexedService service, ServiceQuery query) {
+        return policy(service, match(service, query));
+    }
+
     private PolicyStatus policy(IndexedService service, int match) {
         return policies[service.firstPolicy() + SourceMap.policy(match)];
     }

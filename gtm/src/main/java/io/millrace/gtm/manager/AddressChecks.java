@@ -35,6 +35,9 @@ final class AddressChecks implements Checker.Listener {
     private final Runnable onChange;
     private final BlockedChecks blocked;
     private Map<Check, List<AddressId>> users = Map.of();
+    /** When the latest failed probe of each check started. */
+    private final Map<Check, Long> failedNanos = new HashMap<>();
+
     private Map<AddressId, AddressHealth> results = new HashMap<>();
 
     AddressChecks(
@@ -79,6 +82,7 @@ final class AddressChecks implements Checker.Listener {
         checker.apply(wanted);
         wanted.keySet().forEach(check -> checker.startAtOnce(check, 0));
         users = nextUsers;
+        failedNanos.keySet().retainAll(users.keySet());
         results = nextResults;
         blocked.retain((pool, check) -> users.getOrDefault(check, List.of()).stream()
                 .anyMatch(id -> id.pool().equals(pool)));
@@ -96,6 +100,9 @@ final class AddressChecks implements Checker.Listener {
 
     @Override
     public void onResult(Check check, ProbeResult result, long startedNanos) {
+        if (result.outcome() == ProbeResult.Outcome.FAIL) {
+            failedNanos.put(check, startedNanos);
+        }
         for (AddressId id : users.getOrDefault(check, List.of())) {
             blocked.onResult(id.pool(), check, result, nanoClock.getAsLong());
         }
@@ -110,6 +117,21 @@ final class AddressChecks implements Checker.Listener {
             }
             hurryIfWatched(check, id);
         }
+    }
+
+    /** Brings the next probes of all DOWN addresses forward. */
+    void hurryDown() {
+        users.keySet().forEach(checker::hurry);
+    }
+
+    /** Whether each of these checks that is DOWN has failed a probe that began after an instant. Hurries the others. */
+    boolean failedSince(List<Check> checks, long sinceNanos) {
+        List<Check> unconfirmed = checks.stream()
+                .filter(check -> checker.health(check) == Health.DOWN)
+                .filter(check -> failedNanos.getOrDefault(check, sinceNanos) - sinceNanos <= 0)
+                .toList();
+        unconfirmed.forEach(checker::hurry);
+        return unconfirmed.isEmpty();
     }
 
     /** Brings the checks of a drill's survivors forward. Call it when a drill has begun. */

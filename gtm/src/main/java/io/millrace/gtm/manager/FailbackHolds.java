@@ -48,6 +48,20 @@ final class FailbackHolds {
         holds = next;
     }
 
+    /** Adds holds, each with what is left of its hold-down. */
+    void add(Map<PolicyId, Duration> remaining, AnswerTable table, long nowNanos) {
+        Map<PolicyId, Hold> next = new HashMap<>(holds);
+        for (PolicyStatus policy : table.policies()) {
+            Duration left = remaining.get(policy.id());
+            if (left != null) {
+                Duration holdDown = policy.policy().holdDown();
+                long passedNanos = Math.max(0, holdDown.minus(left).toNanos());
+                next.putIfAbsent(policy.id(), new Hold(true, nowNanos - passedNanos, holdDown));
+            }
+        }
+        holds = next;
+    }
+
     void release(Collection<PolicyId> policies, String cause) {
         if (!policies.isEmpty()) {
             Map<PolicyId, Hold> next = new HashMap<>(holds);

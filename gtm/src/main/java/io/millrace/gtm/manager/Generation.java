@@ -30,11 +30,12 @@ final class Generation {
         this.geoFiles = geoFiles;
     }
 
-    Map<String, ServiceResolver> resolvers() {
+    Map<String, ServiceResolver> resolvers(QueryWatch queries) {
         Map<String, ServiceResolver> resolvers = new LinkedHashMap<>();
         for (Catalog.IndexedService service : table.catalog().services()) {
             resolvers.put(service.service().name(), (query, answer) -> {
                 table.resolve(service, query, answer);
+                queries.onQuery(table, service, query);
                 LongAdder count = answers.get(answer.addressPool());
                 if (count != null) {
                     count.increment();

@@ -1,11 +1,13 @@
 package io.millrace.gtm.manager;
 
+import io.millrace.gtm.answer.AddressPoolStatus;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.gtm.answer.Catalog;
 import io.millrace.gtm.answer.Conditions;
 import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.model.OverrideTarget;
 import io.millrace.gtm.model.PolicyId;
+import io.millrace.gtm.model.PoolAddress;
 import io.millrace.gtm.model.PoolRole;
 import io.millrace.gtm.model.TrafficConfig;
 import io.millrace.gtm.model.TrafficOverride;
@@ -17,6 +19,7 @@ import io.millrace.healthcheck.name.Names;
 import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
+import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -28,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -71,6 +75,7 @@ public final class TrafficManager implements AutoCloseable {
     private final AddressChecks checks;
     private final DrillLayer drill = new DrillLayer();
     private final Decider decider;
+    private final QueryWatch queries;
     private final List<Consumer<List<TrafficEvent>>> listeners = new CopyOnWriteArrayList<>();
 
     /** Keeps a reload and the watcher from reading a changed file at once, which would take twice the memory. */
@@ -109,6 +114,7 @@ public final class TrafficManager implements AutoCloseable {
         this.loop = wire.loop();
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
+        queries = new QueryWatch(nanoClock);
         names = new Names(wire, nanoClock, seed, new HostNameLog());
         resolvingProber = new ResolvingProber(loop, prober, names::known);
         checks = new AddressChecks(
@@ -143,7 +149,7 @@ public final class TrafficManager implements AutoCloseable {
 
         /** The resolver of each service, by name, for {@code Zones}. They work before the commit too. */
         public Map<String, ServiceResolver> resolvers() {
-            return generation.resolvers();
+            return generation.resolvers(queries);
         }
 
         /** Makes this the active configuration. Not to be called on the event loop, since it reads system files. */
@@ -322,6 +328,39 @@ public final class TrafficManager implements AutoCloseable {
             decider.holds.add(policies);
             return true;
         });
+    }
+
+    /** Takes over the hold-downs of another node, each with what is left of it. Policies that are held stay as they are. */
+    public void holdDown(Map<PolicyId, Duration> remaining) {
+        change(() -> {
+            decider.holds.add(remaining, status().table(), nanoClock.getAsLong());
+            return true;
+        });
+    }
+
+    /** Shows whether policies get queries. */
+    public QueryWatch queries() {
+        return queries;
+    }
+
+    /**
+     * Whether the DOWN addresses of these pools have each failed a probe that began after an instant. It brings the probes
+     * of the others forward, so ask again.
+     */
+    public boolean failedSince(List<AddressPoolStatus> pools, long sinceNanos) {
+        List<Check> all = pools.stream()
+                .flatMap(pool -> pool.pool().addresses().stream())
+                .map(PoolAddress::check)
+                .filter(Objects::nonNull)
+                .toList();
+        return onLoop(() -> checks.failedSince(all, sinceNanos));
+    }
+
+    /** Brings the next probes of all DOWN addresses forward. It does not wait. */
+    public void probeDownAddresses() {
+        if (!closed) {
+            loop.execute(checks::hurryDown);
+        }
     }
 
     /** Ends holds that were ended elsewhere, each with its cause. One whose default pools are unavailable begins anew. */

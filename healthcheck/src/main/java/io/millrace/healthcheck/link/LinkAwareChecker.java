@@ -112,6 +112,15 @@ public final class LinkAwareChecker {
         forEachLink(check, each -> checker.startAtOnce(each, rank));
     }
 
+    public void restart(Check check, int rank) {
+        forEachLink(check, each -> checker.restart(each, rank));
+        MultiLinkCheck overLinks = multi.get(check);
+        if (overLinks != null) {
+            overLinks.restart();
+            observer.onChange(overLinks);
+        }
+    }
+
     public void suspect(Check check) {
         forEachLink(check, checker::suspect);
     }

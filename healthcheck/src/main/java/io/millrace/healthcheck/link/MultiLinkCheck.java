@@ -50,6 +50,12 @@ final class MultiLinkCheck {
         return health;
     }
 
+    void restart() {
+        health = Health.UNKNOWN;
+        lastLoss = null;
+        results.forEach(each -> each.health(Health.UNKNOWN));
+    }
+
     void compareLinks() {
         for (LinkResults one : results) {
             for (LinkResults other : results) {

@@ -83,7 +83,7 @@ public final class OutlierDetector {
      * @param members in the order that indexes refer to from now on
      */
     public List<Decision> apply(OutlierPolicy next, List<Member> members, long nowNanos) {
-        List<Decision> decisions = next == null ? returnAll(nowNanos) : List.of();
+        List<Decision> decisions = next == null ? returnAll("ejection is off", nowNanos) : List.of();
         boolean first = policy == null;
         policy = next;
         roster.arrange(members);
@@ -102,12 +102,20 @@ public final class OutlierDetector {
         return decisions;
     }
 
-    private List<Decision> returnAll(long nowNanos) {
+    /** Ends all ejections, and discards what traffic has seen until now. */
+    public List<Decision> restart(String words, long nowNanos) {
+        if (policy != null) {
+            discardWindow(nowNanos);
+        }
+        return returnAll(words, nowNanos);
+    }
+
+    private List<Decision> returnAll(String words, long nowNanos) {
         List<Decision> decisions = new ArrayList<>();
-        new ArrayList<>(outAlone).forEach(each -> decisions.add(giveBack(each, "ejection is off", nowNanos)));
+        new ArrayList<>(outAlone).forEach(each -> decisions.add(giveBack(each, words, nowNanos)));
         roster.zones().stream()
                 .filter(zone -> zone.term.out())
-                .forEach(zone -> decisions.add(clear(zone, "ejection is off", nowNanos)));
+                .forEach(zone -> decisions.add(clear(zone, words, nowNanos)));
         return decisions;
     }
 

@@ -42,7 +42,7 @@ final class FirstCheckGate {
         return -1;
     }
 
-    private static boolean mayBecomeAvailable(Member member) {
+    static boolean mayBecomeAvailable(Member member) {
         return member.pending() && member.plan().open();
     }
 }

@@ -63,6 +63,13 @@ final class ImposedHolds {
         selectApplicable();
     }
 
+    /** Forgets what the pool has concluded. The imposed holds stay. */
+    void restart() {
+        heldBefore.clear();
+        unconfirmed.clear();
+        last = new Selection(Mode.NONE, List.of());
+    }
+
     /** Replaces the holds. A tier whose hold is gone fails back as soon as it is healthy here. */
     boolean set(List<FailbackHold> holds, boolean ofOtherNodes, TierSelection shares, long nowNanos) {
         shared = ofOtherNodes;

@@ -48,8 +48,13 @@ final class Lanes {
     }
 
     /** A routing without lanes, while new traffic waits for first check results. */
-    static Routing waiting(PoolPlan plan, List<List<Member>> tiers, Selection selection, long nowNanos) {
-        return new Lanes(plan, nowNanos).routing(tiers, selection, member -> false);
+    static Routing waiting(
+            PoolPlan plan, List<List<Member>> tiers, Selection selection, boolean forAllMembers, long nowNanos) {
+        Routing routing = new Lanes(plan, nowNanos).routing(tiers, selection, member -> false);
+        if (forAllMembers) {
+            routing.pending().set(0, plan.members().size());
+        }
+        return routing;
     }
 
     private Routing routing(List<List<Member>> tiers, Selection selection, Predicate<Member> fallback) {

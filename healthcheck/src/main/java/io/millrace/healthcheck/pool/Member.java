@@ -32,11 +32,11 @@ final class Member {
     /** Whether it counted as available to its tier in the last decision. */
     private boolean strengthensTier;
 
-    private final PassOverWatch watch = new PassOverWatch();
+    private PassOverWatch watch = new PassOverWatch();
 
     private SlowStart slowStart = SlowStart.WARM;
     private boolean fresh = true;
-    private final boolean addedLater;
+    private boolean addedLater;
 
     private Availability availability = Availability.CLOSED;
     private long leftNanos;
@@ -82,6 +82,15 @@ final class Member {
     void health(Health next, long sinceNanos) {
         health = next;
         healthSinceNanos = sinceNanos;
+    }
+
+    /** Makes it a member of a pool that has just started, except for its health. */
+    void restart() {
+        plan.passOver().succeeded();
+        watch = new PassOverWatch();
+        availability = Availability.CLOSED;
+        fresh = true;
+        addedLater = false;
     }
 
     /** Whether it gets no new traffic because its check has no result yet. */

@@ -20,6 +20,7 @@ import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.Checker;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.schedule.VerdictChange;
+import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.millrace.healthcheck.verdict.ProbeResult.Outcome;
 import io.netty.channel.EventLoop;
@@ -29,6 +30,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -263,6 +265,39 @@ public final class Monitor {
      */
     public void setHolds(String pool, List<FailbackHold> holds, boolean shared, String why) {
         change(nowNanos -> watch.setHolds(pool, List.copyOf(holds), shared, why, nowNanos));
+    }
+
+    /**
+     * Replaces the pools whose new traffic waits as for first checks, because this process may have lost its own network.
+     *
+     * @param onRecovery pools that pause by themselves when a DOWN member passes a check, so that the member that is
+     *     seen first does not get the traffic of the others
+     * @return the pools that have paused by themselves; only {@link #restart} ends that
+     */
+    public Set<String> pause(Set<String> paused, Set<String> onRecovery) {
+        return stopped
+                ? Set.of()
+                : onLoop(() -> {
+                    long nowNanos = nanoClock.getAsLong();
+                    Set<String> recovering = watch.pause(paused, onRecovery, nowNanos);
+                    scheduleTick(nowNanos);
+                    return recovering;
+                });
+    }
+
+    /**
+     * Treats pools as at a start. They forget their check results, ejections and failovers, end their pause, and check
+     * all members at once in tier order. Overrides and imposed holds stay.
+     *
+     * @param pools each with the failbacks that it continues for another node
+     */
+    public void restart(Map<String, List<FailbackProgress>> pools) {
+        change(nowNanos -> watch.restart(pools, nowNanos));
+    }
+
+    /** The tiers that have lost traffic, by pool. It waits for the loop. */
+    public Map<String, List<FailbackProgress>> failbacks() {
+        return stopped ? Map.of() : onLoop(() -> watch.failbacks(nanoClock.getAsLong()));
     }
 
     /** The tiers of a pool that have an imposed hold and are healthy. It waits for the loop. */

@@ -76,6 +76,10 @@ final class Outliers {
         return detector.delayNanos(nowNanos);
     }
 
+    void restart(String words, long nowNanos) {
+        carryOver(detector.restart(words, nowNanos), nowNanos);
+    }
+
     void stalled(long nowNanos) {
         detector.stalled(nowNanos);
     }

@@ -8,6 +8,7 @@ import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
 import io.millrace.healthcheck.schedule.VerdictChange;
+import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.SlowStart;
@@ -80,8 +81,9 @@ public final class PoolHealth {
     private List<List<Member>> tiers = List.of();
     private final Set<Member> watched = new LinkedHashSet<>();
     private final Gone gone = new Gone();
-    private final LastResortSelection lastResort = new LastResortSelection();
-    private final FirstCheckGate gate = new FirstCheckGate();
+    private final RestartGate restartGate = new RestartGate();
+    private LastResortSelection lastResort = new LastResortSelection();
+    private FirstCheckGate gate = new FirstCheckGate();
     private Selection selection;
     private Routing routing;
     private boolean news;
@@ -261,9 +263,36 @@ public final class PoolHealth {
     /** A probe of a member ended, whatever it says of the verdict. */
     void probed(Member member, boolean passed, long nowNanos) {
         news |= outliers.probed(member, passed, nowNanos);
-        if (passed) {
+        news |= passed && restartGate.onPassed(member);
+        if (passed && !restartGate.paused()) {
             holds.onPassed(member.plan().tier());
         }
+    }
+
+    /** See {@link Monitor#pause}. Returns whether the pool has paused by itself. */
+    boolean pause(boolean paused, boolean onRecovery) {
+        news |= restartGate.set(paused, onRecovery);
+        return restartGate.recovering();
+    }
+
+    /** See {@link Monitor#restart}. The caller restarts the checks. */
+    void restart(List<FailbackProgress> progress, long nowNanos) {
+        outliers.restart("the pool is checked anew", nowNanos);
+        for (Member member : members) {
+            member.restart();
+            awaitFirstResult(member, false, FirstCheck.AWAIT, nowNanos);
+        }
+        watched.clear();
+        tierSelection = new TierSelection(plan.tiers());
+        lastResort = new LastResortSelection();
+        gate = new FirstCheckGate();
+        holds.restart();
+        restartGate.restart(progress, nowNanos);
+        news = true;
+    }
+
+    List<FailbackProgress> failbacks(long nowNanos) {
+        return tierSelection.progress(nowNanos);
     }
 
     /** Applies a drill to the present members; null for none. */
@@ -405,11 +434,13 @@ public final class PoolHealth {
             }
             supplies.add(tally.supply());
         }
+        boolean open = restartGate.tryOpen(members, tierSelection);
         holds.impose(tierSelection, plan.tiers().manualFailback());
         Selection selected =
                 tierSelection.select(supplies, drill.active() ? suppliesWithoutDrill() : supplies, nowNanos);
-        int awaitedTier =
-                gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, holds.firstExceeded(selected));
+        int awaitedTier = open || tiers.isEmpty()
+                ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, holds.firstExceeded(selected))
+                : 0;
         boolean waits = awaitedTier >= 0;
         selection = waits
                 ? LastResortSelection.allTo(awaitedTier, Mode.RESERVE, tiers.size())
@@ -428,8 +459,9 @@ public final class PoolHealth {
         if (!waits || routing == null) {
             shifts.decided(new Shifts.Decided(selection, supplies, tiers, settled), nowNanos);
         }
-        Routing next =
-                waits ? Lanes.waiting(plan, tiers, selection, nowNanos) : Lanes.of(plan, tiers, selection, nowNanos);
+        Routing next = waits
+                ? Lanes.waiting(plan, tiers, selection, !open, nowNanos)
+                : Lanes.of(plan, tiers, selection, nowNanos);
         routing = next.equals(routing) ? routing : next;
         drill.onDecided(members, routing);
         return routing;

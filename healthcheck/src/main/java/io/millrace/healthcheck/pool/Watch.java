@@ -8,6 +8,7 @@ import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
+import io.millrace.healthcheck.tier.FailbackProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -149,6 +150,39 @@ final class Watch {
             entry.pool.setHolds(next, shared, why, nowNanos);
             entry.tell(entry.pool.decide(nowNanos));
         }
+    }
+
+    Set<String> pause(Set<String> paused, Set<String> onRecovery, long nowNanos) {
+        Set<String> recovering = new HashSet<>();
+        entries.forEach((name, entry) -> {
+            if (entry.pool.pause(paused.contains(name), onRecovery.contains(name))) {
+                recovering.add(name);
+            }
+        });
+        decide(nowNanos);
+        return recovering;
+    }
+
+    void restart(Map<String, List<FailbackProgress>> pools, long nowNanos) {
+        Map<Check, Integer> tiers = new LinkedHashMap<>();
+        entries.forEach((name, entry) -> {
+            if (pools.containsKey(name)) {
+                entry.pool.restart(pools.get(name), nowNanos);
+                entry.pool.members().stream()
+                        .filter(member -> PoolHealth.checkOrNull(member) != null)
+                        .forEach(member ->
+                                tiers.merge(member.plan().check(), member.plan().tier(), Math::min));
+                entry.tell(entry.pool.decide(nowNanos));
+            }
+        });
+        tiers.forEach(checker::restart);
+    }
+
+    Map<String, List<FailbackProgress>> failbacks(long nowNanos) {
+        Map<String, List<FailbackProgress>> all = new HashMap<>();
+        entries.forEach((name, entry) -> all.put(name, entry.pool.failbacks(nowNanos)));
+        all.values().removeIf(List::isEmpty);
+        return all;
     }
 
     List<Integer> releasableTiers(String pool) {

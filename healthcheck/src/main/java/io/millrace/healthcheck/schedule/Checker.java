@@ -144,6 +144,19 @@ public final class Checker {
         }
     }
 
+    /** Forgets the history of a check and probes it as {@link #startAtOnce} does, so that its next result decides. */
+    public void restart(Check check, int rank) {
+        assert loop.inEventLoop();
+        CheckRun run = runs.get(check);
+        if (run != null) {
+            end(run);
+            CheckRun next = begin(check, Health.UNKNOWN);
+            runs.put(check, next);
+            startsPerTick += next.startsPerTick() - run.startsPerTick();
+            startAtOnce(check, rank);
+        }
+    }
+
     /**
      * Notes that live traffic saw trouble at a target: its next probe starts at once, and more follow at the fast interval
      * until one that starts from now on passes, or the target is DOWN. No effect on a check that is not held, or whose target

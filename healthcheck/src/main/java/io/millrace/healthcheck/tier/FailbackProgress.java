@@ -1,20 +1,24 @@
 package io.millrace.healthcheck.tier;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a tier that lost traffic has got towards having it back.
  *
  * @param parts the share of {@link Selection#WHOLE} that it may take now
- * @param remainingNanos the time until its next step; 0 while it is {@link Phase#STOPPED}
+ * @param remainingNanos the time until its next step; 0 unless a hold-down or a ramp is running
  */
 @NullMarked
 public record FailbackProgress(int tier, int parts, Phase phase, long remainingNanos) {
 
     /** What the tier waits for. */
     public enum Phase {
-        /** For its endpoints to recover, or for the operator. */
-        STOPPED,
+        /** For its endpoints to recover. */
+        FAILED,
+        /** For a manual failback, with healthy endpoints. */
+        OPERATOR,
         HOLD_DOWN,
         RAMP
     }
@@ -24,5 +28,10 @@ public record FailbackProgress(int tier, int parts, Phase phase, long remainingN
             throw new IllegalArgumentException("tier " + tier + " with " + parts + " parts and " + remainingNanos
                     + " ns left (expected: no negative number, and at most " + Selection.WHOLE + " parts)");
         }
+    }
+
+    /** Finds the progress of a tier; null if it has lost no traffic. */
+    public static @Nullable FailbackProgress of(int tier, List<FailbackProgress> all) {
+        return all.stream().filter(each -> each.tier() == tier).findFirst().orElse(null);
     }
 }

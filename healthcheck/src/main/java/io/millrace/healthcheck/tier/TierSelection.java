@@ -2,6 +2,7 @@ package io.millrace.healthcheck.tier;
 
 import static io.millrace.healthcheck.tier.Selection.WHOLE;
 
+import io.millrace.healthcheck.tier.FailbackProgress.Phase;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -200,6 +201,19 @@ public final class TierSelection {
     /** Forgets the failovers of a tier, because it consists of other zones now. */
     public void forget(int tier) {
         cap(tier).open();
+    }
+
+    /** The tiers that have lost traffic for real and do not have all of it back. */
+    public List<FailbackProgress> progress(long nowNanos) {
+        return caps.stream()
+                .filter(cap -> cap.withoutDrill() < WHOLE)
+                .map(cap -> cap.progress(nowNanos))
+                .toList();
+    }
+
+    /** Continues a failback that stood so at {@code atNanos} in another selection. */
+    public void adopt(FailbackProgress progress, long atNanos) {
+        cap(progress.tier()).adopt(progress, atNanos);
     }
 
     /** Whether a tier could get more than its last share without a hold-down, if it became stronger. */
@@ -408,6 +422,22 @@ public final class TierSelection {
             barred = false;
             lifted = false;
             settle();
+        }
+
+        FailbackProgress progress(long nowNanos) {
+            if (!waiting || loweredByDrill() || awaitsOperator()) {
+                return new FailbackProgress(tier, withoutDrill(), awaitsOperator() ? Phase.OPERATOR : Phase.FAILED, 0);
+            }
+            return new FailbackProgress(tier, parts, ramping ? Phase.RAMP : Phase.HOLD_DOWN, nextStepInNanos(nowNanos));
+        }
+
+        void adopt(FailbackProgress progress, long atNanos) {
+            open();
+            parts = progress.parts();
+            ramping = progress.phase() == Phase.RAMP;
+            waiting = ramping || progress.phase() == Phase.HOLD_DOWN;
+            long waitNanos = (ramping ? policy.rampInterval() : policy.holdDown()).toNanos();
+            sinceNanos = atNanos - Math.max(0, waitNanos - progress.remainingNanos());
         }
 
         void hold(int share) {

@@ -46,7 +46,7 @@ final class CrossChecks {
         LinkRules.check(root, reading);
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
-        HaSpec.check(root, reading);
+        HaSpec.check(root, poolNames, reading);
         DemandReportSpec.check(root, poolNames, reading);
         ClusterSpec.check(root.of(ConfigSpec.CLUSTER), reading);
         BandwidthGroupSpec.check(root, listeners, reading);

@@ -6,15 +6,20 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The virtual addresses in front of all nodes, and how Keepalived or BIRD moves them. */
+/**
+ * The virtual addresses in front of all nodes, and how Keepalived or BIRD moves them.
+ *
+ * @param track the pools for which a node gives the addresses up; null for the loss of all pools together
+ */
 @NullMarked
 public record HaConfig(
         List<VirtualAddress> addresses,
         @Nullable Vrrp vrrp,
-        @Nullable Bgp bgp) {
+        @Nullable Bgp bgp,
+        @Nullable List<String> track) {
 
     /** For a file without an {@code ha} section. */
-    public static final HaConfig NONE = new HaConfig(List.of(), null, null);
+    public static final HaConfig NONE = new HaConfig(List.of(), null, null, List.of());
 
     public HaConfig {
         addresses = List.copyOf(addresses);

@@ -96,7 +96,13 @@ final class HaSpec {
             "none",
             "Active nodes behind an ECMP router, with BIRD");
 
-    static final Section SECTION = new Section(List.of(ADDRESSES, VRRP, BGP));
+    private static final Key<List<Located<String>>> TRACK = Key.optional(
+            "track",
+            ListType.of("pools", Scalars.name("a pool"), 0, MAX_ITEMS),
+            "all pools together",
+            "Give the addresses up while one of these pools has no endpoint here and has one at a peer; [] for never");
+
+    static final Section SECTION = new Section(List.of(ADDRESSES, TRACK, VRRP, BGP));
 
     private HaSpec() {}
 
@@ -123,7 +129,10 @@ final class HaSpec {
         Values vrrp = ha.of(VRRP);
         Values bgp = ha.of(BGP);
         return new HaConfig(
-                values(ha.items(ADDRESSES)), vrrp == null ? null : vrrp(vrrp), bgp == null ? null : bgp(bgp));
+                values(ha.items(ADDRESSES)),
+                vrrp == null ? null : vrrp(vrrp),
+                bgp == null ? null : bgp(bgp),
+                ha.says(TRACK) ? values(ha.items(TRACK)) : null);
     }
 
     private static HaConfig.Vrrp vrrp(Values vrrp) {
@@ -148,13 +157,14 @@ final class HaSpec {
     }
 
     /** Checks the rules between the keys, and that {@code /ready} can be reached. */
-    static void check(Values root, Reading reading) {
+    static void check(Values root, List<Located<String>> poolNames, Reading reading) {
         Values ha = root.of(ConfigSpec.HA);
         if (ha == null) {
             return;
         }
         List<Located<VirtualAddress>> addresses = CrossChecks.present(ha.items(ADDRESSES));
         CrossChecks.refuseRepeated("address", addresses, each -> IpLiteral.text(each.ip()), reading);
+        checkTrack(CrossChecks.present(ha.items(TRACK)), values(poolNames), root.says(ConfigSpec.CLUSTER), reading);
         if (ha.of(VRRP) != null) {
             checkVrrp(ha.of(VRRP), addresses, reading);
         }
@@ -163,6 +173,17 @@ final class HaSpec {
         }
         if (ha.of(VRRP) != null || ha.of(BGP) != null) {
             checkAdmin(root, reading);
+        }
+    }
+
+    private static void checkTrack(List<Located<String>> track, List<String> pools, boolean cluster, Reading reading) {
+        CrossChecks.refuseRepeated("pool", track, pool -> pool, reading);
+        track.stream()
+                .filter(pool -> !pools.contains(pool.value()))
+                .forEach(pool -> reading.refuse(pool.spot(), Refused.unknown("pool", pools), pool.value()));
+        if (!track.isEmpty() && !cluster) {
+            reading.refuse(
+                    track.get(0).spot(), "track compares this node with its peers (expected: a cluster section)");
         }
     }
 

@@ -10,6 +10,7 @@ import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +30,7 @@ public final class AddressVotes {
     private static final int VOTES_TOPIC = 2;
 
     private final Decisions decisions;
+    private final PeerPresence presence;
     private final NodeReports reports;
     private final AtomicBoolean publishQueued = new AtomicBoolean();
     private final AtomicBoolean countQueued = new AtomicBoolean();
@@ -36,8 +38,11 @@ public final class AddressVotes {
     private volatile DownQuorum quorum = DownQuorum.MAJORITY;
     private volatile Map<String, Ballot> ballots = Map.of();
 
-    public AddressVotes(Decisions decisions) {
+    private Set<String> returned = Set.of();
+
+    public AddressVotes(Decisions decisions, NodeConditions peers) {
         this.decisions = decisions;
+        this.presence = peers.presence();
         this.reports = decisions.shared().reports();
         decisions.onReports(topic -> {
             if (topic == ROLL_TOPIC || topic == VOTES_TOPIC) {
@@ -57,7 +62,7 @@ public final class AddressVotes {
         }
         manager = next;
         quorum = nextQuorum;
-        count();
+        decisions.guarded(this::count);
         decisions.executeOnce(publishQueued, this::publish);
     }
 
@@ -87,11 +92,12 @@ public final class AddressVotes {
         reports.publish(VOTES_TOPIC, ballot.votesReport());
     }
 
-    private synchronized void count() {
+    private void count() {
         TrafficManager attached = manager;
         if (attached == null) {
             return;
         }
+        noteReturns(attached);
         Map<String, ByteBuffer> rolls = reports.current(ROLL_TOPIC);
         Map<String, Ballot> next = new HashMap<>();
         reports.current(VOTES_TOPIC).forEach((node, votes) -> {
@@ -100,10 +106,21 @@ public final class AddressVotes {
             // The two reports of a reload arrive one after the other. Until then the node's last ballot counts.
             ballot = ballot == null ? ballots.get(node) : ballot;
             if (ballot != null) {
-                next.put(node, ballot);
+                next.put(node, returned.contains(node) ? ballot.withoutFailures() : ballot);
             }
         });
         ballots = Map.copyOf(next);
         attached.useVerdictRule(next.isEmpty() ? VerdictRule.LOCAL : new VoteCount(quorum, ballots));
+    }
+
+    /* Both sides of a partition saw the other's addresses down. Neither counts such votes until they can have been renewed. */
+    private void noteReturns(TrafficManager attached) {
+        presence.update();
+        Set<String> before = returned;
+        returned = presence.returned();
+        if (!before.containsAll(returned)) {
+            attached.probeDownAddresses();
+            var unused = decisions.schedule(this::count, PeerPresence.RETURN_NANOS);
+        }
     }
 }

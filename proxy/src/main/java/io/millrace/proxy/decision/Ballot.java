@@ -83,6 +83,17 @@ final class Ballot {
         return index < 0 ? Health.UNKNOWN : CODES.get((votes[index / PER_BYTE] >> shift(index)) & 3);
     }
 
+    /** The same ballot with only its UP votes. */
+    Ballot withoutFailures() {
+        Ballot masked = new Ballot(roll);
+        for (int index = 0; index < roll.length; index++) {
+            if (vote(roll[index]) == Health.UP) {
+                masked.votes[index / PER_BYTE] |= (byte) (CODES.indexOf(Health.UP) << shift(index));
+            }
+        }
+        return masked;
+    }
+
     static long hash(AddressId address) {
         return Mix.of(Mix.name(address.pool()), Mix.name(address.address()));
     }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record Decision(SharedRecord record, OverrideScope scope) {
 
+    static final String UNUSED = "; no client has used the backup yet";
+
     /** The node on which it was made. */
     public String node() {
         return record.author().node();
@@ -34,6 +36,11 @@ public record Decision(SharedRecord record, OverrideScope scope) {
     /** Empty for a tombstone. */
     String value() {
         return Objects.requireNonNullElse(record.value(), "");
+    }
+
+    /** Whether it was written with {@link Decisions#unused}. */
+    boolean unused() {
+        return !shared() && record.author().reason().endsWith(UNUSED);
     }
 
     boolean shared() {

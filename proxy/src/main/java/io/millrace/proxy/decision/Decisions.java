@@ -149,14 +149,19 @@ public final class Decisions {
         return !clusterName.isEmpty();
     }
 
-    /** Whether a failback hold could reach another node or a later process. Otherwise it needs no record. */
+    /** Whether a failback hold could reach another node, a later process or a restarted pool. Otherwise it needs no record. */
     boolean keepsHolds() {
-        return directory != null || defaultScope == OverrideScope.CLUSTER;
+        return directory != null || inCluster();
     }
 
     /** The author of decisions that this node takes by itself. */
     Origin automatic(String reason) {
         return new Origin("failover", node, reason, clocks.wall().instant());
+    }
+
+    /** The author of a failback hold that stays on this node until a client has used the backup. */
+    Origin unused(String reason) {
+        return automatic(reason + Decision.UNUSED);
     }
 
     /** The decisions that are applied. Takes no lock. */
@@ -180,12 +185,12 @@ public final class Decisions {
     }
 
     /** The same after a delay on the monotonic clock. */
-    Future<?> schedule(Runnable task, long delayNanos) {
+    public Future<?> schedule(Runnable task, long delayNanos) {
         return thread.schedule(() -> guarded(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /** The same, unless {@code queued} shows that the task is waiting already. */
-    void executeOnce(AtomicBoolean queued, Runnable task) {
+    public void executeOnce(AtomicBoolean queued, Runnable task) {
         if (queued.compareAndSet(false, true)) {
             execute(() -> {
                 queued.set(false);
@@ -338,7 +343,8 @@ public final class Decisions {
         }
     }
 
-    private synchronized void guarded(Runnable task) {
+    /** Runs a task under the lock on this thread, and logs its failure. */
+    public synchronized void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {

@@ -51,7 +51,7 @@ public record NodeCondition(
 
     private static final byte VERSION = 1;
     private static final List<State> STATES = List.of(State.UNSETTLED, State.WITHDRAWN, State.YIELDING, State.READY);
-    private static final List<Phase> PHASES = List.of(Phase.STOPPED, Phase.HOLD_DOWN, Phase.RAMP);
+    private static final List<Phase> PHASES = List.of(Phase.FAILED, Phase.OPERATOR, Phase.HOLD_DOWN, Phase.RAMP);
     private static final int HEAD_BYTES = 16;
     private static final int ITEM_BYTES = 8 + 16 + 13;
 
@@ -102,10 +102,7 @@ public record NodeCondition(
 
     /** The progress of a tier that has lost traffic; null for one that has not. */
     public @Nullable FailbackProgress failback(String pool, int tier) {
-        return failbacks.getOrDefault(id(pool), List.of()).stream()
-                .filter(progress -> progress.tier() == tier)
-                .findFirst()
-                .orElse(null);
+        return FailbackProgress.of(tier, failbacks.getOrDefault(id(pool), List.of()));
     }
 
     byte[] encode() {

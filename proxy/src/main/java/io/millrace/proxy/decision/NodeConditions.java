@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link NodeCondition} of this node and those of the peers that it hears. Threading: any thread. */
@@ -15,7 +17,11 @@ public final class NodeConditions {
 
     private static final int TOPIC = 3;
 
+    /** A peer that has sent no condition within this time runs an older release. */
+    private static final long OLDER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final NodeReports reports;
+    private final PeerPresence presence;
     private final AtomicBoolean queued = new AtomicBoolean();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile NodeCondition own = NodeCondition.STARTING;
@@ -23,6 +29,7 @@ public final class NodeConditions {
 
     public NodeConditions(Decisions decisions) {
         this.reports = decisions.shared().reports();
+        this.presence = new PeerPresence(decisions);
         decisions.onReports(topic -> {
             if (topic == TOPIC) {
                 decisions.executeOnce(queued, this::read);
@@ -50,7 +57,21 @@ public final class NodeConditions {
         reports.publish(TOPIC, next.encode());
     }
 
+    PeerPresence presence() {
+        return presence;
+    }
+
+    /**
+     * Whether a settled peer does not have a hold of this node. A peer of an older release counts as such, because it
+     * would have shared the hold at once.
+     */
+    boolean anyContradicts(Predicate<NodeCondition> lacksHold) {
+        return !current.keySet().containsAll(presence.presentFor(OLDER_AFTER_NANOS))
+                || current.values().stream().anyMatch(peer -> peer.settled() && lacksHold.test(peer));
+    }
+
     private void read() {
+        presence.update();
         SortedMap<String, NodeCondition> next = new TreeMap<>();
         reports.current(TOPIC).forEach((node, bytes) -> {
             NodeCondition report = NodeCondition.decode(bytes);

@@ -2,11 +2,15 @@ package io.millrace.proxy.decision;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.FailbackHold;
+import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.health.NodeHealth;
+import io.millrace.proxy.pool.Pool;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +21,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The failback holds of pools with {@code failback: manual}, and the operator's failback, as decisions. */
+/**
+ * The failback holds of pools with {@code failback: manual}, and the operator's failback, as decisions.
+ *
+ * <p>A node may be the only one that cannot reach a tier. So it begins or ends a hold for the cluster only once the tier
+ * that took over has accepted one of its clients.
+ */
 @NullMarked
 public final class PoolHolds {
 
@@ -33,14 +42,21 @@ public final class PoolHolds {
     private final Decisions decisions;
     private final NodeHealth health;
     private final PoolOverrides overrides;
+    private final NodeConditions peers;
 
     /** The latest report of each tier, on its way from the health loop. */
     private final Map<RecordKey, FailbackHold> reported = new ConcurrentHashMap<>();
 
+    /** Shared holds that this node would end or loosen, each with the decision that it would replace. */
+    private final Map<RecordKey, Active> loosened = new HashMap<>();
+
+    private final TierUse use = new TierUse();
+    private Collection<Pool> pools = List.of();
     private volatile List<Active> applied = List.of();
     private Set<Decision> failbacksDone = Set.of();
 
-    public PoolHolds(Decisions decisions, NodeHealth health, PoolOverrides overrides) {
+    public PoolHolds(Decisions decisions, NodeHealth health, PoolOverrides overrides, NodeConditions peers) {
+        this.peers = peers;
         this.decisions = decisions;
         this.health = health;
         this.overrides = overrides;
@@ -89,18 +105,113 @@ public final class PoolHolds {
         if (hold == null || (hold.ended() && known == null)) {
             return;
         }
-        // What follows from a drain of this node alone must not move the traffic of the others.
+        use.sample(pools, decisions.nowNanos());
+        loosened.remove(key);
+        FailbackHold recorded = known == null ? null : parse(known);
+        if (known != null && known.shared() && recorded != null && hold.parts() > recorded.parts()) {
+            if (heldTierIsUsed(hold)) {
+                record(hold, known);
+            } else {
+                loosened.put(key, new Active(hold, known));
+            }
+        } else if (!decisions.inCluster()
+                || hold.ended()
+                || backupIsUsed(hold)
+                || (known != null && !known.shared() && !known.unused())) {
+            record(hold, known);
+        } else {
+            decisions.write(OverrideScope.NODE, decisions.unused(reason(hold)), List.of(edit(hold)));
+        }
+    }
+
+    private void record(FailbackHold hold, @Nullable Decision known) {
         OverrideScope scope = known != null && hold.ended() ? known.scope() : decisions.defaultScope();
+        // What follows from a drain of this node alone must not move the traffic of the others.
         if (overrides.closesLocally(hold.pool())) {
             scope = OverrideScope.NODE;
         }
-        if (hold.ended()) {
-            decisions.write(scope, decisions.automatic("the later tiers failed"), List.of(Edit.clear(key)));
-        } else {
-            String value = hold.parts() + " " + String.join(" ", hold.servers());
-            Origin origin = decisions.automatic("tier " + hold.tier() + " failed over, and failback is manual");
-            decisions.write(scope, origin, List.of(Edit.set(key, value, null)));
+        decisions.write(scope, decisions.automatic(reason(hold)), List.of(edit(hold)));
+    }
+
+    private static String reason(FailbackHold hold) {
+        return hold.ended() ? "the later tiers failed" : "tier " + hold.tier() + " failed over, and failback is manual";
+    }
+
+    private static Edit edit(FailbackHold hold) {
+        RecordKey key = key(hold.pool(), hold.tier());
+        return hold.ended()
+                ? Edit.clear(key)
+                : Edit.set(key, hold.parts() + " " + String.join(" ", hold.servers()), null);
+    }
+
+    private boolean backupIsUsed(FailbackHold hold) {
+        return use.any(hold.pool(), tier -> tier > hold.tier());
+    }
+
+    private boolean heldTierIsUsed(FailbackHold hold) {
+        return use.any(hold.pool(), tier -> tier == hold.tier());
+    }
+
+    /**
+     * Shares what clients have used since the last call. Call it several times a second, under the lock of the decisions.
+     *
+     * @param failbacks as {@link NodeHealth#failbacks}
+     * @return the pools with an unused hold that a peer contradicts
+     */
+    public Set<String> review(Collection<Pool> present, Map<String, List<FailbackProgress>> failbacks) {
+        pools = present;
+        use.sample(pools, decisions.nowNanos());
+        for (Active change : List.copyOf(loosened.values())) {
+            FailbackHold hold = change.hold();
+            FailbackProgress progress = progress(failbacks, hold);
+            boolean stands = change.decision()
+                            .equals(decisions.view().active(change.decision().key()))
+                    && (progress == null || progress.parts() >= hold.parts());
+            if (!stands || heldTierIsUsed(hold)) {
+                loosened.remove(change.decision().key());
+                if (stands) {
+                    record(hold, change.decision());
+                }
+            }
         }
+        Set<String> contradicted = new HashSet<>();
+        for (Active active : applied) {
+            if (active.decision().unused() && backupIsUsed(active.hold())) {
+                record(active.hold(), null);
+            } else if (active.decision().unused()
+                    && isContradicted(active.hold(), progress(failbacks, active.hold()))) {
+                contradicted.add(active.hold().pool());
+            }
+        }
+        return contradicted;
+    }
+
+    private static @Nullable FailbackProgress progress(
+            Map<String, List<FailbackProgress>> failbacks, FailbackHold hold) {
+        return FailbackProgress.of(hold.tier(), failbacks.getOrDefault(hold.pool(), List.of()));
+    }
+
+    private boolean isContradicted(FailbackHold hold, @Nullable FailbackProgress here) {
+        return decisions.defaultScope() == OverrideScope.CLUSTER
+                && here != null
+                && here.phase() == FailbackProgress.Phase.OPERATOR
+                && peers.anyContradicts(peer -> {
+                    FailbackProgress there = peer.failback(hold.pool(), hold.tier());
+                    return peer.serves(hold.pool()) && (there == null || there.parts() > hold.parts());
+                });
+    }
+
+    /** Has pools forget their failovers, with the holds that no client has used. See {@link NodeHealth#restart}. */
+    public void restart(Map<String, List<FailbackProgress>> restarted) {
+        List<Edit> unused = applied.stream()
+                .filter(active -> active.decision().unused()
+                        && restarted.containsKey(active.hold().pool()))
+                .map(active -> Edit.clear(active.decision().key()))
+                .toList();
+        decisions.write(OverrideScope.NODE, decisions.automatic("no client has used the backup"), unused);
+        health.restart(restarted);
+        reported.values().removeIf(hold -> restarted.containsKey(hold.pool()));
+        loosened.values().removeIf(change -> restarted.containsKey(change.hold().pool()));
     }
 
     private void apply(DecisionView view) {

@@ -8,12 +8,14 @@ import io.millrace.gtm.model.PolicyId;
 import io.millrace.gtm.model.PoolRole;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.health.Reachability;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +45,11 @@ public final class TrafficHolds {
     /** One pool can fail over more policies than there are records. The rest is left for operators. */
     private static final int MAX_ACTIVE = Decisions.MAX_ACTIVE * 3 / 4;
 
+    private static final String FAILED_OVER = "the policy failed over, and failback is manual";
+
     private final Decisions decisions;
+    private final NodeConditions peers;
+    private final Reachability reachability;
     private final AtomicBoolean queued = new AtomicBoolean();
 
     /** Policies whose hold has begun or ended in the manager, and is not recorded yet. */
@@ -53,10 +59,13 @@ public final class TrafficHolds {
     private final Map<PolicyId, String> releasing = new ConcurrentHashMap<>();
 
     private @Nullable TrafficManager manager;
+    private @Nullable UnprovenHolds unproven;
     private Set<PolicyId> imposed = Set.of();
     private Set<Decision> failbacksDone = Set.of();
 
-    public TrafficHolds(Decisions decisions) {
+    public TrafficHolds(Decisions decisions, NodeConditions peers, Reachability reachability) {
+        this.peers = peers;
+        this.reachability = reachability;
         this.decisions = decisions;
         decisions.follow(this::apply);
     }
@@ -68,6 +77,10 @@ public final class TrafficHolds {
                 Observer observer = new Observer(next);
                 next.listen(events -> observer.onStatus());
                 failbacksDone = Set.copyOf(decisions.view().active(FAILBACK));
+                // A monitoring agent on a machine that is cut off is no client.
+                next.queries().ignore(resolver -> reachability.silence().silent() && reachability.isLocal(resolver));
+                unproven = new UnprovenHolds(decisions, peers, next);
+                unproven.takeOverHoldDowns();
             }
             manager = next;
             imposed = Set.of();
@@ -130,6 +143,10 @@ public final class TrafficHolds {
             releasing.keySet().removeAll(added);
             attached.hold(added);
         }
+        UnprovenHolds doubts = unproven;
+        if (doubts != null) {
+            view.active(HOLD).stream().filter(Decision::shared).forEach(hold -> doubts.onShared(policy(hold)));
+        }
         release(attached);
         List<Decision> failbacks = view.active(FAILBACK);
         for (Decision failback : failbacks) {
@@ -159,7 +176,8 @@ public final class TrafficHolds {
     /** Writes the holds that have begun or ended here. A policy that a reload removed keeps its record. */
     private void record() {
         TrafficManager attached = manager;
-        if (attached == null) {
+        UnprovenHolds doubts = unproven;
+        if (attached == null || doubts == null) {
             return;
         }
         release(attached);
@@ -167,34 +185,92 @@ public final class TrafficHolds {
         policies.forEach(changed::remove);
         TrafficStatus status = attached.status();
         DecisionView view = decisions.view();
-        List<Edit> begun = new ArrayList<>();
-        List<Edit> ended = new ArrayList<>();
+        boolean voted = !decisions.inCluster() || peers.presence().complete();
+        List<PolicyId> begun = new ArrayList<>();
+        List<PolicyId> unused = new ArrayList<>();
+        List<PolicyId> ended = new ArrayList<>();
         for (PolicyId id : policies) {
             PolicyStatus policy = find(status, id);
+            Decision recorded = view.active(key(id));
             boolean held = status.holds().contains(id);
-            if (policy == null || held == (view.active(key(id)) != null) || releasing.containsKey(id)) {
+            doubts.remove(id);
+            if (policy == null || releasing.containsKey(id)) {
                 continue;
             }
-            if (!held) {
-                ended.add(Edit.clear(key(id)));
-            } else if (policy.policy().manualFailback() && decisions.keepsHolds()) {
-                begun.add(Edit.set(key(id), "backup", null));
+            if (held && (recorded == null ? !voted : recorded.unused())) {
+                doubts.add(id, PoolRole.DEFAULT);
+            }
+            if (held && recorded == null) {
+                (voted ? begun : unused).add(id);
+            } else if (!held && recorded != null) {
+                if (!voted && recorded.shared() && !policy.available(PoolRole.BACKUP)) {
+                    doubts.add(id, PoolRole.BACKUP);
+                } else {
+                    ended.add(id);
+                }
             }
         }
-        int room = Math.max(0, MAX_ACTIVE - view.active().size());
-        if (begun.size() > room) {
-            LOG.warn("{} failback holds of DNS policies are neither shared nor stored: too many", begun.size() - room);
-        }
-        // What follows from an override of this node alone must not change the answers of the others.
-        OverrideScope scope = TrafficOverrides.anyLocal(view) ? OverrideScope.NODE : decisions.defaultScope();
-        decisions.write(scope, decisions.automatic("the policy uses its default pools again"), ended);
-        decisions.write(
-                scope,
-                decisions.automatic("the policy failed over, and failback is manual"),
-                begun.subList(0, Math.min(room, begun.size())));
+        writeEnds(ended);
+        writeHolds(scope(), decisions.automatic(FAILED_OVER), begun, status);
+        writeHolds(OverrideScope.NODE, decisions.unused(FAILED_OVER), unused, status);
     }
 
-    private static @Nullable PolicyStatus find(TrafficStatus status, PolicyId id) {
+    /**
+     * Settles the holds that began or ended while a peer was missing, and takes over hold-downs. Call it several times a
+     * second, under the lock of the decisions. Returns the holds for this node's {@link NodeCondition}.
+     */
+    public Map<Long, NodeCondition.PolicyHold> review() {
+        TrafficManager attached = manager;
+        UnprovenHolds doubts = unproven;
+        if (attached == null || doubts == null) {
+            return Map.of();
+        }
+        record();
+        doubts.takeOverHoldDowns();
+        UnprovenHolds.Outcome outcome = doubts.review();
+        writeHolds(scope(), decisions.automatic(FAILED_OVER), outcome.begun(), attached.status());
+        writeEnds(outcome.ended());
+        writeEnds(outcome.dropped());
+        return doubts.report();
+    }
+
+    /** What follows from an override of this node alone must not change the answers of the others. */
+    private OverrideScope scope() {
+        return TrafficOverrides.anyLocal(decisions.view()) ? OverrideScope.NODE : decisions.defaultScope();
+    }
+
+    private void writeHolds(OverrideScope scope, Origin origin, List<PolicyId> policies, TrafficStatus status) {
+        List<Edit> edits = new ArrayList<>();
+        for (PolicyId id : policies) {
+            PolicyStatus policy = find(status, id);
+            if (policy != null && policy.policy().manualFailback() && decisions.keepsHolds()) {
+                edits.add(Edit.set(key(id), "backup", null));
+            }
+        }
+        long replaced = edits.stream()
+                .filter(edit -> decisions.view().active(edit.key()) != null)
+                .count();
+        int room = (int) Math.max(0, MAX_ACTIVE - decisions.view().active().size() + replaced);
+        if (edits.size() > room) {
+            LOG.warn("{} failback holds of DNS policies are neither shared nor stored: too many", edits.size() - room);
+        }
+        decisions.write(scope, origin, edits.subList(0, Math.min(room, edits.size())));
+    }
+
+    /** The end of an unused hold stays on this node, where it cannot end the hold of a peer. */
+    private void writeEnds(List<PolicyId> policies) {
+        Map<Boolean, List<Edit>> byUnused = policies.stream()
+                .map(id -> decisions.view().active(key(id)))
+                .filter(Objects::nonNull)
+                .collect(Collectors.partitioningBy(
+                        Decision::unused, Collectors.mapping(hold -> Edit.clear(hold.key()), Collectors.toList())));
+        byUnused.forEach((unused, edits) -> decisions.write(
+                unused ? OverrideScope.NODE : scope(),
+                decisions.automatic("the policy uses its default pools again"),
+                edits));
+    }
+
+    static @Nullable PolicyStatus find(TrafficStatus status, PolicyId id) {
         return status.table().policies(id.service()).stream()
                 .filter(policy -> policy.id().equals(id))
                 .findFirst()

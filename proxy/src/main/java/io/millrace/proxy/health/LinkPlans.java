@@ -15,6 +15,7 @@ import io.millrace.proxy.egress.Link;
 import io.millrace.proxy.egress.LinkUse;
 import io.millrace.proxy.pool.Pool;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,8 +101,21 @@ final class LinkPlans {
         if (links.size() < 2 || links.stream().allMatch(link -> link.config().healthCheck() != null)) {
             return null;
         }
-        Target target = new Target(endpoint.address(), null, null, Target.ProxyHeader.NONE);
-        return over(new Check(new Probe.Reach(), target, LINK_PROBE_TIMING), links);
+        return over(reach(endpoint.address()), links);
+    }
+
+    /** A check that passes when anything answers at an address. */
+    static Check reach(InetSocketAddress address) {
+        Target target = new Target(address, null, null, Target.ProxyHeader.NONE);
+        return new Check(new Probe.Reach(), target, LINK_PROBE_TIMING);
+    }
+
+    /** One check for each link of an endpoint, or the check itself for an endpoint without links. */
+    static List<Check> overEachLink(Check check, @Nullable EndpointLinks links) {
+        Check overAll = links == null ? null : over(check, all(links));
+        return overAll == null
+                ? List.of(check)
+                : overAll.links().stream().map(overAll::over).toList();
     }
 
     /** Null if none of the links has a source address of the target's family. */

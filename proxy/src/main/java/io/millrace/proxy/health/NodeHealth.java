@@ -17,6 +17,7 @@ import io.millrace.healthcheck.pool.WatchedPool;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.schedule.CheckerCounts;
+import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.PoolConfig;
@@ -34,6 +35,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,7 @@ public final class NodeHealth implements AutoCloseable {
     private final List<Worker> workers;
     private final HealthNetwork network;
     private final Wire wire;
+    private final Reachability reachability;
     private final Monitor monitor;
     private final Alarms alarms;
     private final LinkHealth links;
@@ -81,7 +84,8 @@ public final class NodeHealth implements AutoCloseable {
         this.workers = List.copyOf(workers);
         this.network = network;
         wire = network.wire();
-        monitor = new Monitor(wire, network, clocks.monotonic(), clocks.wall(), seed, mostInFlight);
+        reachability = new Reachability(network, clocks.monotonic());
+        monitor = new Monitor(wire, reachability, clocks.monotonic(), clocks.wall(), seed, mostInFlight);
         alarms = new Alarms(clocks.monotonic(), seed, clocks.wall(), this::pools);
         monitor.journal().listen(alarms);
         links = new LinkHealth(monitor, wire.loop());
@@ -212,7 +216,11 @@ public final class NodeHealth implements AutoCloseable {
 
     /** Runs probes on the loop of {@link #wire}. */
     public Prober prober() {
-        return network;
+        return reachability;
+    }
+
+    public Reachability reachability() {
+        return reachability;
     }
 
     /** The inbox in which live traffic leaves its urgent news. */
@@ -267,6 +275,21 @@ public final class NodeHealth implements AutoCloseable {
     /** As {@link Monitor#setHolds}. */
     public synchronized void setHolds(String pool, List<FailbackHold> holds, boolean shared, String why) {
         monitor.setHolds(pool, holds, shared, why);
+    }
+
+    /** As {@link Monitor#pause}. */
+    public synchronized Set<String> pause(Set<String> paused, Set<String> onRecovery) {
+        return monitor.pause(paused, onRecovery);
+    }
+
+    /** As {@link Monitor#restart}. */
+    public synchronized void restart(Map<String, List<FailbackProgress>> pools) {
+        monitor.restart(pools);
+    }
+
+    /** As {@link Monitor#failbacks}. */
+    public synchronized Map<String, List<FailbackProgress>> failbacks() {
+        return monitor.failbacks();
     }
 
     /** As {@link Monitor#releasableTiers}. */

@@ -58,6 +58,7 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     private HttpSettings settings;
     private Client client;
     private List<Endpoint> tried;
+    private int poolRestarts;
 
     /** The endpoint whose connection was lost last, to be connected to once more when there is no other; null when it was. */
     private Endpoint lost;
@@ -289,6 +290,10 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     // ---- an endpoint
 
     private void attempt(long nowNanos) {
+        if (poolRestarts != pool.restarts()) {
+            poolRestarts = pool.restarts();
+            tried = null;
+        }
         boolean awaitsChecks = pool.awaitsChecks();
         Endpoint endpoint =
                 pool.limited() ? slot().pick(pool, tried, () -> pickOrNull(nowNanos)) : pickOrNull(nowNanos);

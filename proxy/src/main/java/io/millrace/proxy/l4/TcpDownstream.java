@@ -85,6 +85,7 @@ public final class TcpDownstream extends ProtocolConnection
     private ConnectionSession session;
 
     private List<Endpoint> tried;
+    private int poolRestarts;
     private Connecting connecting;
 
     /** Null unless this connection has had to wait for first health checks. */
@@ -176,6 +177,10 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     private void connectNext() {
+        if (poolRestarts != pool.restarts()) {
+            poolRestarts = pool.restarts();
+            tried = null;
+        }
         long nowNanos = worker.nowNanos();
         long budgetNanos = pool.timeouts().connectBudget().toNanos() - (nowNanos - budgetStartNanos);
         boolean awaitsChecks = budgetNanos > 0 && pool.awaitsChecks();

@@ -74,6 +74,8 @@ public final class Node {
     /** Null for a node without a cluster. */
     private volatile NodeCluster cluster;
 
+    private volatile Recovery recovery;
+
     private volatile Stage stage = Stage.STARTING;
     private boolean stopped;
 
@@ -227,7 +229,7 @@ public final class Node {
         Pools nextPools = before.pools()
                 .next(poolsInForce, next.node().zone(), material.tls().pools(), material.cookieSecrets(), nextSessions);
         links.attach(next, nextPools);
-        health.apply(nextPools.all(), next.alarms());
+        watchHealth(next, nextPools);
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
@@ -253,11 +255,18 @@ public final class Node {
         Pools nextPools =
                 before.pools().next(next, config.node().zone(), before.tls().pools());
         links.attach(config, nextPools);
-        health.apply(nextPools.all(), config.alarms());
+        watchHealth(config, nextPools);
         snapshot = Snapshot.of(config, nextPools, before.tls(), before.told());
         listeners.refreshSettings();
         retire(before.pools().missingIn(nextPools));
         publish();
+    }
+
+    private void watchHealth(Config config, Pools pools) {
+        health.apply(pools.all(), config.alarms());
+        if (recovery != null) {
+            recovery.onPools(config, pools.all());
+        }
     }
 
     /** Makes the metrics and the admin API show the current snapshot. */
@@ -393,7 +402,16 @@ public final class Node {
         if (cluster == null) {
             return;
         }
+        recovery = new Recovery(
+                decisions,
+                health,
+                workers.all(),
+                cluster.thread().replica(),
+                config.cluster(),
+                () -> stage == Stage.SERVING);
+        cluster.watchLinks(recovery::onLinks);
         nodeMeters.add(new ClusterMeters(cluster)::add);
+        nodeMeters.add(recovery::addMeters);
         sessions.share(cluster);
         cluster.thread().replica().share(decisions.store().shared());
         listeners.prepare(config).abort().run();
@@ -416,6 +434,11 @@ public final class Node {
     /** The cluster, null when there is none. Threading: any thread. */
     public NodeCluster clusterOrNull() {
         return cluster;
+    }
+
+    /** Whether this node of a cluster should get clients; null without a cluster. Threading: any thread. */
+    public Recovery recoveryOrNull() {
+        return recovery;
     }
 
     private void awaitConnections(Duration grace) {

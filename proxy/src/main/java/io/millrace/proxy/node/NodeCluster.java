@@ -55,7 +55,7 @@ public final class NodeCluster implements AutoCloseable {
     private final long authority;
     private final AtomicReference<Long> firstAuthority;
     private final Replication replication;
-    private final CutOffWatch cutOff;
+    private Consumer<List<PeerLink>> linkWatchers;
 
     private NodeCluster(
             ClusterConfig started,
@@ -67,8 +67,8 @@ public final class NodeCluster implements AutoCloseable {
         this.authority = authority;
         this.firstAuthority = firstAuthority;
         this.replication = replication;
-        this.cutOff = new CutOffWatch(workers, detection(started.detection()));
-        replication.watchLinks(cutOff);
+        this.linkWatchers = new CutOffWatch(workers, detection(started.detection()));
+        replication.watchLinks(linkWatchers);
     }
 
     /** Joins the cluster of a configuration, beside the start; null when there is none. */
@@ -188,9 +188,10 @@ public final class NodeCluster implements AutoCloseable {
         return replication.routes();
     }
 
-    /** See {@link Replication#watchLinks}. */
-    void watchLinks(Consumer<List<PeerLink>> watcher) {
-        replication.watchLinks(cutOff.andThen(watcher));
+    /** Adds a watcher; see {@link Replication#watchLinks}. */
+    synchronized void watchLinks(Consumer<List<PeerLink>> watcher) {
+        linkWatchers = linkWatchers.andThen(watcher);
+        replication.watchLinks(linkWatchers);
     }
 
     /** This node's name in the cluster. */

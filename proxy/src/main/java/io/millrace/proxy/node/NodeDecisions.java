@@ -59,11 +59,11 @@ public final class NodeDecisions implements NodePart<Decisions> {
         peers = new NodeConditions(decisions);
         decisions.defaultScope(defaultScope(config));
         overrides = new PoolOverrides(decisions, health);
-        holds = new PoolHolds(decisions, health, overrides);
+        holds = new PoolHolds(decisions, health, overrides, peers);
         linkDrains = new LinkDrains(decisions, health.links());
         trafficOverrides = new TrafficOverrides(decisions);
-        trafficHolds = new TrafficHolds(decisions);
-        votes = new AddressVotes(decisions);
+        trafficHolds = new TrafficHolds(decisions, peers, health.reachability());
+        votes = new AddressVotes(decisions, peers);
         drills = new Drills(new DrillRecords(decisions), peers, health);
     }
 

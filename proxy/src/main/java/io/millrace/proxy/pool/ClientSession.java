@@ -116,6 +116,9 @@ public final class ClientSession extends Deadline {
         Endpoint picked = pool.pickBoundOrNull(worker, place, tried, hashKey, nowNanos);
         moving = !pool.isAt(place, picked);
         outcome = moving ? AffinityOutcome.UNUSABLE : AffinityOutcome.KEPT;
+        if (!moving) {
+            seat.used(kind, key, found);
+        }
         return picked;
     }
 

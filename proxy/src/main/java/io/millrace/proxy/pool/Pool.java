@@ -49,6 +49,7 @@ public final class Pool {
     private final boolean mayShare;
     private final DownEndpoints downEndpoints = new DownEndpoints();
     private volatile Lanes lanes;
+    private volatile int restarts;
     private volatile ReplacedPools replaced = ReplacedPools.NONE;
 
     /**
@@ -253,6 +254,25 @@ public final class Pool {
     /** Whether a working endpoint takes new traffic; failing ones that are tried as a last resort do not count. Threading: any. */
     public boolean canServe() {
         return lanes.canServe();
+    }
+
+    /** Whether an endpoint in service passes its check, even if it is ejected or in connect backoff. Threading: any. */
+    public boolean hasEndpoint() {
+        Lanes current = lanes;
+        return current.canServe() || current.fallback().length > 0;
+    }
+
+    /**
+     * How often its health was checked anew after a loss of the network. When this changes, the endpoints that failed a client
+     * deserve another try, before any backup. Threading: any.
+     */
+    public int restarts() {
+        return restarts;
+    }
+
+    /** Threading: one thread at a time. */
+    public void countRestart() {
+        restarts = restarts + 1;
     }
 
     public DownEndpoints downEndpoints() {

@@ -34,6 +34,9 @@ public interface SessionSeat {
      */
     long propose(KeyKind kind, long key, long endpoint, long replaced, long nowNanos);
 
+    /** A client is sent to the endpoint of its session. That decides a conflict with a node that is out of reach. */
+    void used(KeyKind kind, long key, long endpoint);
+
     /** The hash of a value under a secret that the nodes of a cluster share. */
     long hash(byte[] bytes, int from, int length);
 }

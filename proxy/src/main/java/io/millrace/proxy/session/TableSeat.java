@@ -66,6 +66,13 @@ final class TableSeat implements SessionSeat {
         return desk.recent().propose(names[kind.ordinal()], key(kind, client), endpoint, replaced, nowNanos);
     }
 
+    @Override
+    public void used(KeyKind kind, long client, long endpoint) {
+        if (desk.told().wantsUses()) {
+            desk.told().used(names[kind.ordinal()], 0, key(kind, client), endpoint);
+        }
+    }
+
     private long key(KeyKind kind, long client) {
         return PoolTables.key(desk.hashes(), kind, client);
     }

@@ -27,6 +27,9 @@ public final class HeldSessions implements Sessions {
 
     /** One table. */
     public static final class Table implements SessionSeat {
+        @Override
+        public void used(KeyKind kind, long key, long endpoint) {}
+
         private final Map<Key, Long> endpoints = new ConcurrentHashMap<>();
         private final Map<Key, Long> proposals = new ConcurrentHashMap<>();
         private final AtomicInteger uses = new AtomicInteger();

@@ -18,6 +18,7 @@ public final class Publisher {
     private static final long ASSIGNED = 0;
     private static final long BOUND = 1;
     private static final long VOIDED = 2;
+    private static final long USED = 3;
     private static final VarHandle HEAD;
     private static final VarHandle TAIL;
 
@@ -41,12 +42,16 @@ public final class Publisher {
 
         /** A session is no more. */
         void onVoided(long table, long hi, long lo);
+
+        /** A client was sent to the endpoint of its session. */
+        default void onUsed(long table, long hi, long lo, long endpoint) {}
     }
 
     private final long[] ring;
     private final int mask;
     private final int mostBound;
     private volatile long refused;
+    private volatile boolean wantsUses;
 
     @SuppressWarnings("unused") // through HEAD
     private long head;
@@ -81,6 +86,25 @@ public final class Publisher {
         return publish(VOIDED, mask + 1, table, hi, lo, 0);
     }
 
+    /** Whether the draining thread wants to learn of every use. */
+    public boolean wantsUses() {
+        return wantsUses;
+    }
+
+    /** Sets {@link #wantsUses}. The draining thread. */
+    public void wantUses(boolean wanted) {
+        if (wantsUses != wanted) {
+            wantsUses = wanted;
+        }
+    }
+
+    /** Reports that a client was sent to the endpoint of its session. Does nothing once the ring is half full. */
+    public void used(long table, long hi, long lo, long endpoint) {
+        if (head - (long) TAIL.getAcquire(this) <= mask / 2) {
+            publish(USED, mask + 1, table, hi, lo, endpoint);
+        }
+    }
+
     /** How many were refused since the ring was full. Any thread. */
     public long refused() {
         return refused;
@@ -97,6 +121,8 @@ public final class Publisher {
                 to.onBound(ring[at + 1], ring[at + 2], ring[at + 3], ring[at + 4]);
             } else if (what == ASSIGNED) {
                 to.onAssigned(ring[at + 1], ring[at + 2], ring[at + 3], ring[at + 4]);
+            } else if (what == USED) {
+                to.onUsed(ring[at + 1], ring[at + 2], ring[at + 3], ring[at + 4]);
             } else {
                 to.onVoided(ring[at + 1], ring[at + 2], ring[at + 3]);
             }

@@ -62,6 +62,8 @@ public final class Replica implements ClusterListener {
     private long postponedUntilNanos;
     private boolean started;
     private volatile ReplicaState state;
+    private volatile boolean cutOff;
+    private volatile boolean settled;
 
     /**
      * A node that has not been told of the cluster yet.
@@ -98,6 +100,19 @@ public final class Replica implements ClusterListener {
     /** Replicates this state too, from the next turn on. Any thread, once. */
     public void share(SharedState sharedState) {
         shared.attach(sharedState);
+    }
+
+    /**
+     * Sets whether this node has lost its own network. What it assigns meanwhile, and until it is {@link #settled} again,
+     * gives way to the assignments of the others. Any thread.
+     */
+    public void cutOff(boolean now) {
+        cutOff = now;
+    }
+
+    /** Whether this node has peers, and no comparison of its tables with theirs is due or under way. Any thread. */
+    public boolean settled() {
+        return settled;
     }
 
     /** A ring for one more event loop, of so many sessions, a power of two. */
@@ -195,7 +210,12 @@ public final class Replica implements ClusterListener {
     public void turn(long nowNanos, long wallMillis) {
         store.at(nowNanos, wallMillis);
         onceReady.onTurn();
+        if (cutOff && store.settled()) {
+            store.unsettle();
+        }
+        boolean wantsUses = store.recordsUses() && !cutOff;
         for (Publisher publisher : publishers) {
+            publisher.wantUses(wantsUses);
             publisher.drain(store, MOST_A_TURN);
         }
         store.sweep();
@@ -206,6 +226,7 @@ public final class Replica implements ClusterListener {
         }
         compare(nowNanos);
         shared.turn(peers, joining.ready(), nowNanos);
+        settled = !peers.isEmpty() && whole();
         state = observed();
     }
 
@@ -246,6 +267,7 @@ public final class Replica implements ClusterListener {
     /* What this node assigned until now gave way to whatever the others had. One that is new and alone may only not have found them. */
     private void settle(long nowNanos) {
         if (!store.settled()
+                && !cutOff
                 && !(peers.isEmpty() && joining.isNew(nowNanos))
                 && comparison.state() != Comparison.State.RUNNING
                 && peers.values().stream().noneMatch(Peer::compareDue)) {
@@ -316,6 +338,7 @@ public final class Replica implements ClusterListener {
         if (known != null) {
             onLost(known);
         }
+        store.onPeerBack(member.name());
         Peer before = remembered.remove(member.name());
         if (before != null && before.member().equals(member)) {
             before.onBack();
@@ -329,6 +352,7 @@ public final class Replica implements ClusterListener {
 
     private void onGone(Peer peer) {
         peers.remove(peer.member().name());
+        store.onPeerLost(peer.member().name());
         onLost(peer);
         remembered.put(peer.member().name(), peer);
         if (remembered.size() > MOST_REMEMBERED) {

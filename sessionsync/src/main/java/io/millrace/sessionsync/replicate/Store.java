@@ -8,6 +8,7 @@ import io.millrace.sessionsync.publish.Publisher;
 import io.millrace.sessionsync.table.Change;
 import io.millrace.sessionsync.table.Entries;
 import io.millrace.sessionsync.table.Pace;
+import io.millrace.sessionsync.table.SessionReader;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.table.TableShape;
 import io.millrace.sessionsync.table.Voids;
@@ -24,6 +25,7 @@ final class Store implements Publisher.Drain {
 
     private final Voids voids = new Voids();
     private final HybridClock clock = new HybridClock();
+    private final LastUses uses = new LastUses();
     private final Pace pace;
     private final int origin;
     private final ControlMap control;
@@ -102,6 +104,29 @@ final class Store implements Publisher.Drain {
     /** Whether every table has been compared with those of all others, since it is there. */
     boolean settled() {
         return settled;
+    }
+
+    /** What this node assigns from now on gives way to the assignments of the others, until it {@link #settle}s. */
+    void unsettle() {
+        settled = false;
+        tables.all().forEach(table -> table.yielding(true));
+    }
+
+    void onPeerLost(String name) {
+        uses.onLost(name, wallMillis);
+    }
+
+    void onPeerBack(String name) {
+        uses.onBack(name, wallMillis);
+    }
+
+    boolean recordsUses() {
+        return uses.records(wallMillis);
+    }
+
+    @Override
+    public void onUsed(long name, long hi, long lo, long endpoint) {
+        uses.onUse(name, hi, lo, endpoint, wallMillis);
     }
 
     void settle() {
@@ -200,6 +225,9 @@ final class Store implements Publisher.Drain {
             skipped += entries.size();
             return;
         }
+        if (!uses.isEmpty()) {
+            reassertUsed(table, entries);
+        }
         for (int i = 0; i < entries.size(); i++) {
             Change change = table.merge(entries, i, evict, nowNanos, wallMillis);
             refused += change == Change.REFUSED ? 1 : 0;
@@ -208,6 +236,24 @@ final class Store implements Publisher.Drain {
             pace.onProgress(i, i + 1, Pace.TABLE_STEP);
         }
         merged += entries.size();
+    }
+
+    /* The version of a binding in conflict becomes the time of its last use, so the usual rule of merging decides. */
+    private void reassertUsed(SessionTable table, Entries entries) {
+        long name = table.shape().name();
+        SessionReader reader = table.newReader();
+        for (int i = 0; i < entries.size(); i++) {
+            long assignedMillis = HybridClock.millis(entries.version(i));
+            if (!entries.voided(i) && uses.wasMissing(entries.origin(i), assignedMillis)) {
+                long hi = entries.hi(i);
+                long lo = entries.lo(i);
+                long own = reader.endpoint(hi, lo, nowNanos);
+                long usedMillis = own == entries.endpoint(i) ? 0 : uses.lastUseMillis(name, hi, lo, own);
+                if (own != 0 && usedMillis > assignedMillis) {
+                    changed(table.reassert(hi, lo, HybridClock.version(usedMillis)), name, hi, lo);
+                }
+            }
+        }
     }
 
     void merge(ControlRecord record) {

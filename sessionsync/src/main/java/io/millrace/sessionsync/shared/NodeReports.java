@@ -153,6 +153,10 @@ public final class NodeReports {
     private void setPresence(Reporter reporter, Presence next) {
         if (reporter.presence != next) {
             reporter.presence = next;
+            if (next == Presence.SILENT) {
+                // They would be out of date when the node is heard again. It then sends them anew.
+                Arrays.fill(reporter.reports, null);
+            }
             IntStream.range(0, TOPICS).forEach(onChange);
         }
     }

@@ -63,7 +63,10 @@ public final class SharedGossip {
 
         int nextBucket;
 
+        final long beganNanos;
+
         Link(long nowNanos) {
+            beganNanos = nowNanos;
             summarySentNanos = nowNanos - SUMMARY_NANOS;
         }
     }
@@ -124,6 +127,10 @@ public final class SharedGossip {
         if (joined && !state.synced() && hasRecordsOfAll(nowNanos)) {
             state.markSynced();
         }
+        state.caughtUp(!links.isEmpty()
+                && links.values().stream()
+                        .allMatch(link ->
+                                link.speaks ? link.matched == -1 : nowNanos - link.beganNanos >= SUMMARY_WAIT_NANOS));
     }
 
     private Link link(Member peer, long nowNanos) {

@@ -50,6 +50,7 @@ public final class SharedState {
     private final NodeReports reports;
     private final BlockingQueue<SharedRecord> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
     private volatile boolean synced;
+    private volatile boolean caughtUp;
 
     public SharedState(Listener listener) {
         this(listener, SharedMap.MAX_RECORDS);
@@ -79,6 +80,15 @@ public final class SharedState {
     /** Whether this node has received the records of the nodes that it found at its start. */
     public boolean synced() {
         return synced;
+    }
+
+    /** Whether this node has peers, and has had the same records as each of them since it last connected to it. */
+    public boolean caughtUp() {
+        return caughtUp;
+    }
+
+    void caughtUp(boolean now) {
+        caughtUp = now;
     }
 
     /** Reports to the other nodes that these records have taken effect here. */

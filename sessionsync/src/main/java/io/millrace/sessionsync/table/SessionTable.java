@@ -136,6 +136,20 @@ public final class SessionTable {
         return put(slot, hash, hi, lo, version, endpoint, mark(false, nowNanos), nowNanos);
     }
 
+    /** Makes the assignment of a key one of this node with {@code version}, if that is later than its own. */
+    public Change reassert(long hi, long lo, long version) {
+        long hash = hash(hi, lo);
+        Shard shard = shard(hash);
+        int slot = shard.slot(hash, hi, lo);
+        if (shard.empty(slot) || shard.get(slot, Slots.VERSION) >= version) {
+            return Change.NONE;
+        }
+        long meta = shard.get(slot, Slots.META);
+        long own = Meta.of(origin, Meta.voided(meta), Meta.returned(meta), Meta.seen(meta), Meta.born(meta));
+        replace(shard, slot, hash, version, shard.get(slot, Slots.ENDPOINT), own);
+        return Change.REPLACED;
+    }
+
     /** Voids one session, of whichever endpoint; also a ghost, which another node may hold for alive. */
     public Change voidKey(long hi, long lo, long nowNanos, long wallMillis) {
         if (!holds(hi, lo)) {

@@ -26,6 +26,7 @@ import io.millrace.proxy.node.InForce.BoundListener;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeCluster;
 import io.millrace.proxy.node.NodeFigures;
+import io.millrace.proxy.node.Recovery;
 import io.millrace.proxy.node.Reloads;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.pool.Pool;
@@ -118,6 +119,11 @@ public final class Reporter {
         NodeCluster cluster = node.clusterOrNull();
         if (cluster != null && !cluster.state().ready()) {
             reasons.add("cluster: " + cluster.state().reason());
+        }
+        Recovery recovery = node.recoveryOrNull();
+        String problem = recovery == null ? null : recovery.problem();
+        if (problem != null) {
+            reasons.add(problem);
         }
         pools.stream()
                 .filter(pool -> !pool.canServe())

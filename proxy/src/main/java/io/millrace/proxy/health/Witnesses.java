@@ -1,0 +1,103 @@
+package io.millrace.proxy.health;
+
+import io.millrace.gtm.model.AddressPool;
+import io.millrace.gtm.model.PoolAddress;
+import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.pool.MemberPlan;
+import io.millrace.healthcheck.probe.Probe;
+import io.millrace.healthcheck.schedule.Check;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.upstream.Endpoint;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Chooses the probes with which {@link Reachability} tests the node's network: one for each endpoint on another machine. */
+@NullMarked
+public final class Witnesses {
+
+    private final Predicate<InetAddress> isLocal;
+    private final List<List<Check>> zones = new ArrayList<>();
+
+    /** Whether any of them answers for certain while it is healthy. A UDP endpoint may ignore a TCP connect. */
+    private boolean certain;
+
+    private Witnesses(Predicate<InetAddress> isLocal) {
+        this.isLocal = isLocal;
+    }
+
+    /** The probes, alternating between zones, so that the first few find a zone that has survived. */
+    public static List<Check> of(Config config, Collection<Pool> pools, Predicate<InetAddress> isLocal) {
+        Set<String> udpPools = config.listeners().stream()
+                .filter(listener -> listener.protocol() == Protocol.UDP)
+                .map(ListenerConfig::pool)
+                .collect(Collectors.toSet());
+        Witnesses all = new Witnesses(isLocal);
+        pools.forEach(pool -> all.add(pool, udpPools.contains(pool.name())));
+        if (config.gtm() != null) {
+            config.gtm().traffic().pools().forEach(all::add);
+        }
+        return all.certain ? all.interleaved() : List.of();
+    }
+
+    private void add(Pool pool, boolean udp) {
+        Map<String, List<Check>> byZone = new LinkedHashMap<>();
+        for (int index = 0; index < pool.endpoints().size(); index++) {
+            Endpoint endpoint = pool.endpoints().get(index);
+            MemberPlan member = pool.plan().members().get(index);
+            Check check = member.check();
+            boolean networkCheck = check != null && !(check.probe() instanceof Probe.Command);
+            Check probe = check != null && networkCheck ? cheapest(check) : LinkPlans.reach(endpoint.address());
+            if (member.admin() != AdminState.MAINTENANCE && isRemote(probe)) {
+                byZone.computeIfAbsent(member.zone(), zone -> new ArrayList<>())
+                        .addAll(LinkPlans.overEachLink(probe, endpoint.linksOrNull()));
+                certain |= networkCheck || !udp;
+            }
+        }
+        zones.addAll(byZone.values());
+    }
+
+    private void add(AddressPool pool) {
+        List<Check> probes = pool.addresses().stream()
+                .map(PoolAddress::check)
+                .filter(Objects::nonNull)
+                .filter(check -> !(check.probe() instanceof Probe.Command) && isRemote(check))
+                .map(Witnesses::cheapest)
+                .toList();
+        zones.add(probes);
+        certain |= !probes.isEmpty();
+    }
+
+    private boolean isRemote(Check check) {
+        InetSocketAddress address = check.target().address();
+        return !address.isUnresolved() && !isLocal.test(address.getAddress());
+    }
+
+    private static Check cheapest(Check check) {
+        boolean overTcp = !(check.probe() instanceof Probe.Udp || check.probe() instanceof Probe.Icmp);
+        return overTcp ? new Check(new Probe.Reach(), check.target(), check.timing()) : check;
+    }
+
+    private List<Check> interleaved() {
+        Set<Check> all = new LinkedHashSet<>();
+        for (int index = 0; !zones.isEmpty(); index++) {
+            int at = index;
+            zones.removeIf(zone -> zone.size() <= at);
+            zones.forEach(zone -> all.add(zone.get(at)));
+        }
+        return List.copyOf(all);
+    }
+}

@@ -1,0 +1,298 @@
+package io.millrace.proxy.node;
+
+import io.micrometer.core.instrument.Tags;
+import io.millrace.gtm.model.PoolAddress;
+import io.millrace.healthcheck.tier.FailbackProgress;
+import io.millrace.proxy.config.ClusterConfig;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.GtmConfig;
+import io.millrace.proxy.config.HaConfig;
+import io.millrace.proxy.decision.Decisions;
+import io.millrace.proxy.decision.NodeCondition;
+import io.millrace.proxy.decision.NodeCondition.State;
+import io.millrace.proxy.drill.Drill;
+import io.millrace.proxy.health.NodeHealth;
+import io.millrace.proxy.health.Reachability;
+import io.millrace.proxy.health.Silence;
+import io.millrace.proxy.health.Witnesses;
+import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.pool.Pool;
+import io.millrace.sessionsync.gossip.PeerLink;
+import io.millrace.sessionsync.replicate.Replica;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a node of a cluster should get clients, and brings it back after a loss of its network. A node that
+ * loses its peers and its endpoints together is probably the one that failed, so it discards what it concluded meanwhile.
+ *
+ * <pre>
+ *   CONNECTED --peers and endpoints are silent--> ISOLATED --either answers--> REJOINING
+ *       ^                                                                          | it has the peers' sessions and
+ *       '------------------- all pools have results ------- CHECKING <-------------' records, or has waited for them
+ * </pre>
+ *
+ * <p>Threading: the public methods and the callbacks on any thread; the work is done under the lock of the decisions.
+ */
+@NullMarked
+public final class Recovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Peers and endpoints that fall silent further apart than this are separate failures. */
+    private static final long TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** A node waits for its peers twice as long as it was cut off, since TCP backs off by as much, and at least this long. */
+    private static final long SHORTEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private enum Phase {
+        CONNECTED(null),
+        ISOLATED("isolated: no peer and no endpoint answers"),
+        REJOINING("rejoining: waiting for the sessions and holds of the cluster"),
+        CHECKING("rejoining: checking all endpoints");
+
+        final @Nullable String problem;
+
+        Phase(@Nullable String problem) {
+            this.problem = problem;
+        }
+    }
+
+    private record Active(Config config, Collection<Pool> pools) {}
+
+    private final NodeDecisions decisions;
+    private final Decisions store;
+    private final NodeHealth health;
+    private final List<Worker> workers;
+    private final Replica replica;
+    private final long readyWithinNanos;
+    private final BooleanSupplier serving;
+    private final PoolRestarts restarts;
+    private final AtomicBoolean queued = new AtomicBoolean();
+    private volatile @Nullable Active active;
+    private volatile Phase phase = Phase.CONNECTED;
+    private volatile @Nullable String yielding;
+    private volatile boolean hasPeers;
+
+    /** When it lost its last peer; null if it has peers or never had any. */
+    private volatile @Nullable Long aloneSinceNanos;
+
+    private long silencesEnded;
+    private long deadlineNanos;
+    private boolean hasServed;
+    private boolean marksCutOff;
+
+    Recovery(
+            NodeDecisions decisions,
+            NodeHealth health,
+            List<Worker> workers,
+            Replica replica,
+            ClusterConfig cluster,
+            BooleanSupplier serving) {
+        this.decisions = decisions;
+        this.store = decisions.store();
+        this.health = health;
+        this.workers = workers;
+        this.replica = replica;
+        this.readyWithinNanos = cluster.readyWithin().toNanos();
+        this.serving = serving;
+        this.restarts = new PoolRestarts(decisions, health);
+    }
+
+    /** Why the node should get no clients although it serves; null if it should. */
+    public @Nullable String problem() {
+        Drill drill = decisions.drills().running();
+        if (drill != null && decisions.drills().failsThisNode()) {
+            return "drill " + drill.plan().name() + " has failed this node";
+        }
+        String problem = phase.problem;
+        return problem != null ? problem : yielding;
+    }
+
+    void addMeters(Registration meters) {
+        meters.gauge(
+                "millrace.cluster.isolated",
+                "1 from the loss of all peers and endpoints until the node has rejoined, else 0",
+                Tags.empty(),
+                this,
+                of -> of.phase == Phase.CONNECTED ? 0 : 1);
+        meters.gauge(
+                "millrace.cluster.yielding",
+                "1 while ha.track makes the node leave the virtual addresses to a peer, else 0",
+                Tags.empty(),
+                this,
+                of -> of.yielding == null ? 0 : 1);
+    }
+
+    /** Takes the pools of a configuration. Call it after their health checks have begun, and before they get clients. */
+    void onPools(Config config, Collection<Pool> pools) {
+        boolean first = active == null;
+        List<Pool> copy = List.copyOf(pools);
+        Reachability reachability = health.reachability();
+        reachability.watch(Witnesses.of(config, copy, reachability::isLocal), this::wake);
+        active = new Active(config, copy);
+        if (first) {
+            decisions.peers().listen(this::wake);
+            store.guarded(() -> restarts.takeOver(copy));
+            store.guarded(this::tick);
+        }
+    }
+
+    /** Takes the links to the peers, on the replication thread. */
+    void onLinks(List<PeerLink> links) {
+        boolean had = hasPeers;
+        hasPeers = links.stream().anyMatch(PeerLink::reachable);
+        if (had != hasPeers) {
+            aloneSinceNanos = hasPeers ? null : store.nowNanos();
+            if (!hasPeers && active != null) {
+                health.reachability().test();
+            }
+            wake();
+        }
+    }
+
+    private void wake() {
+        store.executeOnce(queued, this::step);
+    }
+
+    private void tick() {
+        var unused = store.schedule(this::tick, STEP_NANOS);
+        step();
+    }
+
+    private void step() {
+        Active now = active;
+        if (now == null) {
+            return;
+        }
+        long nowNanos = store.nowNanos();
+        Silence silence = health.reachability().silence();
+        boolean returned = silence.ends() != silencesEnded;
+        silencesEnded = silence.ends();
+        boolean helpless = (silence.silent() || returned) && !hasLocalEndpoint(now);
+        boolean cutOff = helpless && lostPeersAround(silence.sinceNanos());
+        if (cutOff && silence.lasting()) {
+            enter(Phase.ISOLATED);
+        } else if (phase == Phase.ISOLATED || (cutOff && returned)) {
+            long waitNanos = Math.max(SHORTEST_WAIT_NANOS, 2 * (nowNanos - silence.sinceNanos()));
+            deadlineNanos = nowNanos + Math.min(readyWithinNanos, waitNanos);
+            restarts.schedule(now.pools(), silence, nowNanos);
+            enter(Phase.REJOINING);
+        }
+        protectSessions(helpless && silence.silent(), cutOff, nowNanos);
+        boolean caughtUp =
+                (hasPeers && replica.settled() && store.shared().caughtUp()) || nowNanos - deadlineNanos >= 0;
+        restarts.update(now.pools(), silence, phase != Phase.REJOINING || caughtUp, nowNanos);
+        if (phase == Phase.REJOINING && caughtUp && !restarts.pending()) {
+            deadlineNanos = nowNanos + readyWithinNanos;
+            enter(Phase.CHECKING);
+        } else if (phase == Phase.CHECKING
+                && (now.pools().stream().noneMatch(Pool::awaitsChecks) || nowNanos - deadlineNanos >= 0)) {
+            enter(Phase.CONNECTED);
+        }
+        Map<String, List<FailbackProgress>> failbacks = health.failbacks();
+        Set<String> contradicted = decisions.holds().review(now.pools(), failbacks);
+        if (phase == Phase.CONNECTED) {
+            restarts.restart(now.pools().stream()
+                    .filter(pool -> contradicted.contains(pool.name()))
+                    .toList());
+        }
+        track(now);
+        report(now, failbacks);
+    }
+
+    private boolean hasLocalEndpoint(Active now) {
+        GtmConfig gtm = now.config().gtm();
+        return now.pools().stream().anyMatch(restarts::hasLocalEndpoint)
+                || (gtm != null
+                        && gtm.traffic().pools().stream()
+                                .flatMap(pool -> pool.addresses().stream())
+                                .map(PoolAddress::ip)
+                                .filter(ip -> ip != null && !now.config().ha().isVirtual(ip))
+                                .anyMatch(health.reachability()::isLocal));
+    }
+
+    private boolean lostPeersAround(long silentSinceNanos) {
+        Long sinceNanos = aloneSinceNanos;
+        return sinceNanos != null
+                && (phase != Phase.CONNECTED || Math.abs(sinceNanos - silentSinceNanos) <= TOGETHER_NANOS);
+    }
+
+    /* Clients that arrive during a silence move no session and eject no endpoint, even if their connects end after it. */
+    private void protectSessions(boolean silent, boolean cutOff, long nowNanos) {
+        if (silent || marksCutOff) {
+            workers.forEach(worker -> worker.markCutOff(nowNanos + (silent ? 2 * STEP_NANOS : 0)));
+        }
+        marksCutOff = silent;
+        replica.cutOff(cutOff || (phase == Phase.REJOINING && !hasPeers));
+    }
+
+    private void enter(Phase next) {
+        if (next == Phase.ISOLATED && phase != next) {
+            LOG.warn(
+                    "this node is isolated: no peer and no endpoint answers; it is not ready until its network returns");
+        } else if (next == Phase.REJOINING && phase != next) {
+            LOG.info("the network has returned; this node rejoins its cluster and checks all endpoints");
+        } else if (next == Phase.CONNECTED) {
+            LOG.info(hasPeers ? "this node has rejoined its cluster" : "no peer has returned; this node serves alone");
+        }
+        phase = next;
+    }
+
+    private void track(Active now) {
+        Set<String> pools = now.pools().stream().map(Pool::name).collect(Collectors.toCollection(LinkedHashSet::new));
+        String reason = AddressTracking.reason(
+                now.config().ha(), pools, restarts.lacking(), decisions.peers().current());
+        if (reason != null && yielding == null) {
+            LOG.warn("this node gives up the virtual addresses: {}", reason);
+        } else if (reason == null && yielding != null) {
+            LOG.info("this node no longer yields the virtual addresses to a peer");
+        }
+        yielding = reason;
+    }
+
+    private void report(Active now, Map<String, List<FailbackProgress>> failbacks) {
+        hasServed |= serving.getAsBoolean();
+        State state;
+        if (!hasServed || phase != Phase.CONNECTED) {
+            state = State.UNSETTLED;
+        } else if (!serving.getAsBoolean() || decisions.drills().failsThisNode()) {
+            state = State.WITHDRAWN;
+        } else {
+            state = yielding == null ? State.READY : State.YIELDING;
+        }
+        Set<Long> served = now.pools().stream()
+                .filter(pool -> pool.hasEndpoint() && !restarts.lacking().contains(pool.name()))
+                .map(pool -> NodeCondition.id(pool.name()))
+                .collect(Collectors.toSet());
+        Map<Long, List<FailbackProgress>> shared = new HashMap<>();
+        failbacks.forEach((pool, tiers) -> {
+            // What follows from a drain of this node alone must not hold the others back.
+            if (!decisions.overrides().closesLocally(pool)) {
+                shared.put(NodeCondition.id(pool), tiers);
+            }
+        });
+        HaConfig ha = now.config().ha();
+        decisions
+                .peers()
+                .publish(new NodeCondition(
+                        state,
+                        AddressTracking.hash(ha),
+                        served,
+                        shared,
+                        decisions.trafficHolds().review()));
+    }
+}
