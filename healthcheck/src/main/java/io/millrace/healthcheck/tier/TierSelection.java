@@ -435,7 +435,8 @@ public final class TierSelection {
             open();
             parts = progress.parts();
             ramping = progress.phase() == Phase.RAMP;
-            waiting = ramping || progress.phase() == Phase.HOLD_DOWN;
+            barred = progress.phase() == Phase.OPERATOR;
+            waiting = progress.phase() != Phase.FAILED;
             long waitNanos = (ramping ? policy.rampInterval() : policy.holdDown()).toNanos();
             sinceNanos = atNanos - Math.max(0, waitNanos - progress.remainingNanos());
         }

@@ -178,9 +178,13 @@ final class HaSpec {
 
     private static void checkTrack(List<Located<String>> track, List<String> pools, boolean cluster, Reading reading) {
         CrossChecks.refuseRepeated("pool", track, pool -> pool, reading);
-        track.stream()
-                .filter(pool -> !pools.contains(pool.value()))
-                .forEach(pool -> reading.refuse(pool.spot(), Refused.unknown("pool", pools), pool.value()));
+        track.stream().filter(pool -> !pools.contains(pool.value())).forEach(pool -> {
+            if (pool.value().matches("off|none|false|no")) {
+                reading.refuse(pool.spot(), "not a pool (expected: pool names, or [] to track none)");
+            } else {
+                reading.refuse(pool.spot(), Refused.unknown("pool", pools), pool.value());
+            }
+        });
         if (!track.isEmpty() && !cluster) {
             reading.refuse(
                     track.get(0).spot(), "track compares this node with its peers (expected: a cluster section)");

@@ -73,6 +73,7 @@ public final class PoolHolds {
     public CompletableFuture<Delivery> failBack(String pool, Origin origin, @Nullable OverrideScope requested)
             throws DecisionRefusedException {
         OverrideScope scope = decisions.scope(requested);
+        decisions.guarded(this::shareUsed);
         return decisions.change(scope, origin, view -> {
             List<Edit> edits = new ArrayList<>();
             for (int tier : health.releasableTiers(pool)) {
@@ -116,6 +117,7 @@ public final class PoolHolds {
             }
         } else if (!decisions.inCluster()
                 || hold.ended()
+                || overrides.closesLocally(hold.pool())
                 || backupIsUsed(hold)
                 || (known != null && !known.shared() && !known.unused())) {
             record(hold, known);
@@ -174,16 +176,34 @@ public final class PoolHolds {
                 }
             }
         }
-        Set<String> contradicted = new HashSet<>();
-        for (Active active : applied) {
-            if (active.decision().unused() && backupIsUsed(active.hold())) {
-                record(active.hold(), null);
-            } else if (active.decision().unused()
-                    && isContradicted(active.hold(), progress(failbacks, active.hold()))) {
-                contradicted.add(active.hold().pool());
-            }
-        }
-        return contradicted;
+        shareUsed();
+        return applied.stream()
+                .filter(active ->
+                        active.decision().unused() && isContradicted(active.hold(), progress(failbacks, active.hold())))
+                .map(active -> active.hold().pool())
+                .collect(Collectors.toSet());
+    }
+
+    private void shareUsed() {
+        use.sample(pools, decisions.nowNanos());
+        applied.stream()
+                .filter(active -> active.decision().unused() && backupIsUsed(active.hold()))
+                .forEach(active -> record(active.hold(), null));
+    }
+
+    /** Those of this node's failbacks that a peer may continue. What applies to this node alone is left out. */
+    public Map<String, List<FailbackProgress>> forPeers(Map<String, List<FailbackProgress>> failbacks) {
+        Map<String, List<FailbackProgress>> common = new HashMap<>(failbacks);
+        common.keySet().removeIf(overrides::closesLocally);
+        common.replaceAll((pool, tiers) -> tiers.stream()
+                .filter(tier -> tier.phase() != FailbackProgress.Phase.OPERATOR || isForCluster(key(pool, tier.tier())))
+                .toList());
+        return common;
+    }
+
+    private boolean isForCluster(RecordKey key) {
+        Decision hold = decisions.view().active(key);
+        return decisions.defaultScope() == OverrideScope.CLUSTER && (hold == null || hold.shared() || hold.unused());
     }
 
     private static @Nullable FailbackProgress progress(

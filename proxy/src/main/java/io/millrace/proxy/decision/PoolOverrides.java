@@ -100,7 +100,7 @@ public final class PoolOverrides {
     }
 
     /** Whether this node alone takes an endpoint or a zone of this pool out of service. */
-    public boolean closesLocally(String pool) {
+    boolean closesLocally(String pool) {
         return applied.stream()
                 .filter(active -> !active.decision().shared())
                 .map(Active::override)

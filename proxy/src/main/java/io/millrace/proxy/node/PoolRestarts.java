@@ -166,7 +166,10 @@ final class PoolRestarts {
                 .toList();
     }
 
-    /** The tiers that all peers hold back, each as far as the foremost has got. Manual holds come as records instead. */
+    /**
+     * The tiers that all peers hold back, each as far as the foremost has got. A manual hold counts only once its tier
+     * is healthy at the peers, since until then only their own path to it may have failed.
+     */
     private List<FailbackProgress> failbacksOfPeers(Pool pool) {
         List<NodeCondition> peers = peersServing(pool.name());
         List<FailbackProgress> adopted = new ArrayList<>();
@@ -175,7 +178,7 @@ final class PoolRestarts {
             List<FailbackProgress> all = peers.stream()
                     .map(peer -> peer.failback(pool.name(), tier))
                     .filter(Objects::nonNull)
-                    .filter(progress -> progress.phase() == Phase.RAMP
+                    .filter(progress -> progress.phase() != Phase.FAILED
                             || !pool.plan().tiers().manualFailback())
                     .toList();
             if (all.size() == peers.size()) {

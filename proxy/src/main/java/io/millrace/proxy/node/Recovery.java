@@ -279,12 +279,7 @@ public final class Recovery {
                 .map(pool -> NodeCondition.id(pool.name()))
                 .collect(Collectors.toSet());
         Map<Long, List<FailbackProgress>> shared = new HashMap<>();
-        failbacks.forEach((pool, tiers) -> {
-            // What follows from a drain of this node alone must not hold the others back.
-            if (!decisions.overrides().closesLocally(pool)) {
-                shared.put(NodeCondition.id(pool), tiers);
-            }
-        });
+        decisions.holds().forPeers(failbacks).forEach((pool, tiers) -> shared.put(NodeCondition.id(pool), tiers));
         HaConfig ha = now.config().ha();
         decisions
                 .peers()

@@ -69,6 +69,7 @@ final class OffKeysTest {
             "service",
             "services",
             "sign-in-parameter",
+            "track",
             "via");
 
     /** The keys that read {@code off} without an error or a warning, by their paths. */

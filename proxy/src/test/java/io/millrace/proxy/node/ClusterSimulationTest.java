@@ -347,6 +347,23 @@ final class ClusterSimulationTest {
         awaitAgreement();
     }
 
+    @Test
+    void aHoldOfAnIdlePoolThatAllNodesHaveSurvivesARollingRestart() {
+        start(1, 2, "");
+        site.failed.put(leader("db-0"), Failure.REFUSES);
+        site.pass(4_000);
+        site.failed.clear();
+        site.pass(4_000);
+        for (int node = 0; node < site.size; node++) {
+            site.kill(node);
+            site.pass(2_000);
+            site.start(node);
+            site.pass(4_000);
+        }
+
+        assertThat(site.nodes()).allMatch(node -> node.tier("db-0") == 1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNodeThatReturnsOrStartsWaitsForTheHoldDownOfItsPeer(boolean restarts) {
