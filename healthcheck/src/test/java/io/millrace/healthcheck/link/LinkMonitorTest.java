@@ -22,6 +22,22 @@ class LinkMonitorTest {
     }
 
     @Test
+    void aRestartedPoolTakesTheFirstResultOverAnyLink() {
+        rig.apply(2_000, 1_000);
+        rig.deadLinks.addAll(LinkRig.LINKS);
+        rig.run(20_000);
+        assertThat(rig.health(1)).isEqualTo(Health.DOWN);
+        rig.deadLinks.remove("two");
+
+        rig.restart();
+        assertThat(rig.health(1)).isEqualTo(Health.UNKNOWN);
+        rig.run(100);
+
+        assertThat(rig.health(1)).isEqualTo(Health.UP);
+        assertThat(rig.active(1)).containsOnly("two");
+    }
+
+    @Test
     void aSilentLineLosesItsNewConnectionsWithinHalfASecondWhateverTheTimeout() {
         for (int seed = 0; seed < seeds(); seed++) {
             LinkRig each = new LinkRig(seed).apply(100, seed % 2 == 0 ? 100 : 1000);

@@ -153,6 +153,10 @@ final class LinkRig {
         }
     }
 
+    void restart() {
+        monitor.restart(Map.of("web", List.of()));
+    }
+
     void override(LinkMonitor.Overrides overrides) {
         monitor.withLinks(
                 links -> {

@@ -76,6 +76,9 @@ class HaCommandTest {
             keepalived | admin: {}                      | addresses: 192.0.2.10, vrrp: { interface: a, router-id: 7, peers: "2001:db8::1" }     | wrong address family
             bird       | admin: {}                      | addresses: "2001:db8::10", BGP                                                        | no neighbor to announce
             bird       | admin: {}                      | addresses: 192.0.2.10, bgp: { local-as: 0, neighbors: { address: 10.0.0.1, as: 1 } }  | an AS number
+            keepalived | admin: {}                      | addresses: 192.0.2.10, track: wbe, VRRP                                               | unknown pool
+            keepalived | admin: {}                      | addresses: 192.0.2.10, track: off, VRRP                                               | [] to track none
+            keepalived | admin: {}                      | addresses: 192.0.2.10, track: web, VRRP                                               | a cluster section
             """)
     void refusesMistakes(String command, String admin, String ha, String message) throws IOException {
         assertThat(run(command, admin, ha.replace("VRRP", VRRP).replace("BGP", BGP)))

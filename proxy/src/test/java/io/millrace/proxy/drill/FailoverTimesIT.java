@@ -34,7 +34,7 @@ class FailoverTimesIT {
 
     @BeforeAll
     static void startSurvivors() throws Exception {
-        otherEndpoints = DrillBackend.start(2);
+        otherEndpoints = DrillBackend.start(2).warm();
         backupZone = DrillBackend.start(3).warm();
     }
 
