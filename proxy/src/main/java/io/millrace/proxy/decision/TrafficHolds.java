@@ -79,7 +79,7 @@ public final class TrafficHolds {
                 failbacksDone = Set.copyOf(decisions.view().active(FAILBACK));
                 // A monitoring agent on a machine that is cut off is no client.
                 next.queries().ignore(resolver -> reachability.silence().silent() && reachability.isLocal(resolver));
-                unproven = new UnprovenHolds(decisions, peers, next);
+                unproven = new UnprovenHolds(decisions, peers, next, reachability);
                 unproven.takeOverHoldDowns();
             }
             manager = next;

@@ -6,13 +6,17 @@ import io.millrace.gtm.manager.TrafficStatus;
 import io.millrace.gtm.model.PolicyId;
 import io.millrace.gtm.model.PoolRole;
 import io.millrace.proxy.decision.NodeCondition.PolicyHold;
+import io.millrace.proxy.health.Reachability;
+import io.millrace.proxy.health.Silence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -36,26 +40,36 @@ final class UnprovenHolds {
     /** The first reports of a peer may have been written before it noticed this node's return. */
     private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** How long after a silence a pool that recovers is taken to have been healthy all along. */
+    private static final long AFTER_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** What a {@link #review} has settled. */
     record Outcome(List<PolicyId> begun, List<PolicyId> ended, List<PolicyId> dropped) {}
 
     private final Decisions decisions;
     private final NodeConditions peers;
     private final TrafficManager manager;
+    private final Reachability reachability;
 
     /** Each with the pools that it has left. */
     private final Map<PolicyId, PoolRole> unproven = new HashMap<>();
 
+    /** Hold-downs of peers that the manager has got since the last review. They need no proof. */
+    private final Set<PolicyId> takenOver = new HashSet<>();
+
     private final Map<String, Long> settledSinceNanos = new HashMap<>();
 
-    UnprovenHolds(Decisions decisions, NodeConditions peers, TrafficManager manager) {
+    private long silencesEnded;
+
+    UnprovenHolds(Decisions decisions, NodeConditions peers, TrafficManager manager, Reachability reachability) {
+        this.reachability = reachability;
         this.decisions = decisions;
         this.peers = peers;
         this.manager = manager;
     }
 
     void add(PolicyId policy, PoolRole left) {
-        if (unproven.put(policy, left) != left) {
+        if (!takenOver.remove(policy) && unproven.put(policy, left) != left) {
             manager.queries().watch(policy);
         }
     }
@@ -82,6 +96,13 @@ final class UnprovenHolds {
     Outcome review() {
         Outcome outcome = new Outcome(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         List<PolicyId> heldAgain = new ArrayList<>();
+        // Resolvers return sooner than peers do, so a node that heard nothing at all does not wait for a peer.
+        Silence silence = reachability.silence();
+        boolean wasCutOff = silence.ends() > 0 && decisions.nowNanos() - silence.endedNanos() < AFTER_SILENCE_NANOS;
+        if (silence.ends() != silencesEnded) {
+            silencesEnded = silence.ends();
+            manager.probeDownAddresses();
+        }
         TrafficStatus status = manager.status();
         Map.copyOf(unproven).forEach((id, left) -> {
             PolicyStatus policy = TrafficHolds.find(status, id);
@@ -91,7 +112,7 @@ final class UnprovenHolds {
             } else if (isProven(policy, left)) {
                 (begun ? outcome.begun() : outcome.ended()).add(id);
                 remove(id);
-            } else if (policy.available(left) && (!begun || isContradicted(id))) {
+            } else if (policy.available(left) && (!begun || wasCutOff || isContradicted(id))) {
                 (begun ? outcome.dropped() : heldAgain).add(id);
                 remove(id);
             }
@@ -102,7 +123,7 @@ final class UnprovenHolds {
         if (!outcome.dropped().isEmpty()) {
             manager.release(outcome.dropped().stream()
                     .collect(Collectors.toMap(
-                            id -> id, id -> "a peer did not fail over, and no client got the backup pools")));
+                            id -> id, id -> "this node was cut off, and no client got the backup pools")));
         }
         return outcome;
     }
@@ -123,6 +144,7 @@ final class UnprovenHolds {
 
     /** Takes over the hold-downs of peers that have just appeared. Manual holds come as records instead. */
     void takeOverHoldDowns() {
+        takenOver.clear();
         Map<String, NodeCondition> settled = new HashMap<>(peers.current());
         settled.values().removeIf(peer -> !peer.settled());
         settledSinceNanos.keySet().retainAll(settled.keySet());
@@ -140,14 +162,16 @@ final class UnprovenHolds {
         for (PolicyStatus policy :
                 holds.isEmpty() ? List.<PolicyStatus>of() : status.table().policies()) {
             PolicyHold hold = holds.get(NodeCondition.id(policy.id()));
-            if (hold != null
-                    && hold.proven()
-                    && !policy.policy().manualFailback()
-                    && !status.holds().contains(policy.id())) {
+            if (hold == null || !hold.proven() || policy.policy().manualFailback()) {
+                continue;
+            }
+            remove(policy.id());
+            if (!status.holds().contains(policy.id())) {
                 remaining.put(
                         policy.id(),
                         Objects.requireNonNullElse(
                                 hold.holdDown(), policy.policy().holdDown()));
+                takenOver.add(policy.id());
             }
         }
         if (!remaining.isEmpty()) {

@@ -152,6 +152,20 @@ final class RegionSimulationTest {
         site.await("lb-0 follows", 1_500, () -> allAnswer(automatic(0), 0));
     }
 
+    @Test
+    void aNameServerThatWasCutOffUndoesItsFailoverBeforeItMeetsAPeer() {
+        start(1, 2, "majority");
+        site.detached.add(0);
+        site.pass(30_000);
+        site.heal();
+        site.partition(0);
+
+        site.await(
+                "lb-0 answers with the other region",
+                1_500,
+                () -> site.node(0).query(manual(1), RESOLVER).equals(SimulatedSite.address(1)));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCutOffNameServerEndsAHoldOnlyIfItsClientsUsedTheDefaultPool(boolean hasClients) {
