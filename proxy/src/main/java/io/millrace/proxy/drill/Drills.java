@@ -86,7 +86,7 @@ public final class Drills {
     private @Nullable TrafficManager manager;
 
     /** Null until the node has its first configuration. */
-    private @Nullable Config config;
+    private volatile @Nullable Config config;
 
     private boolean awaitsPeers;
 
@@ -113,7 +113,7 @@ public final class Drills {
         return now == null ? null : now.drill();
     }
 
-    /** Whether this node must report unready: the drill fails it, and another ready node serves its addresses. */
+    /** Whether this node must report unready: the drill fails it, and another node can take over. */
     public boolean failsThisNode() {
         Drill drill = running();
         return drill != null && targetsThisNode(drill) && hasSurvivor(drill);
@@ -124,8 +124,13 @@ public final class Drills {
     }
 
     private boolean hasSurvivor(Drill drill) {
-        return !NodeTargets.survivors(peers.own(), peers.current(), drill.plan().nodes())
+        return !NodeTargets.survivors(peers.own(), peers.current(), drill.plan().nodes(), tracked())
                 .isEmpty();
+    }
+
+    private @Nullable List<String> tracked() {
+        Config active = config;
+        return active == null ? null : active.ha().track();
     }
 
     private void abortIfLastNode() {
@@ -143,7 +148,7 @@ public final class Drills {
             reachable.put(records.node(), true);
             reports.put(records.node(), peers.own());
         }
-        return new NodeTargets(reachable, reports);
+        return new NodeTargets(reachable, reports, tracked());
     }
 
     /** The running drill, or else the last one that this process ran. */
@@ -217,12 +222,13 @@ public final class Drills {
             Config before = config;
             config = next;
             Drill drill = running();
+            if (drill != null && targetsThisNode(drill)) {
+                // Also after a reload, which may change the addresses without any news from a peer.
+                var unused = records.schedule(this::stopAwaitingPeers, PEER_WAIT_NANOS);
+            }
             if (drill != null && before == null) {
                 // Only now are there alarms to receive the events.
                 events.started(drill);
-                if (targetsThisNode(drill)) {
-                    var unused = records.schedule(this::stopAwaitingPeers, PEER_WAIT_NANOS);
-                }
             } else if (drill != null && before != null) {
                 DrillNames had = new DrillNames(before, List.of(), List.of());
                 DrillNames has = new DrillNames(next, List.of(), List.of());

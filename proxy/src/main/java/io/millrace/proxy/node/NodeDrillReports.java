@@ -149,7 +149,9 @@ final class NodeDrillReports implements NodePart<DrillReports> {
 
         @Override
         public boolean ready() {
-            return node.decisions().peers().own().ready();
+            // The condition that the node publishes follows a drill only with its next step.
+            Recovery recovery = node.recoveryOrNull();
+            return node.stage() == Node.Stage.SERVING && (recovery == null || recovery.problem() == null);
         }
 
         @Override

@@ -189,17 +189,7 @@ final class DrillControlIT {
 
     @Test
     void ofSimultaneousDrillsOneRunsOnAllNodesUntilTheSurvivorReallyFails() throws Exception {
-        List<String> peers = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            peers.add("127.0.0.1:" + ReservedPort.next());
-        }
-        List<AdminNode> nodes = new ArrayList<>();
-        for (String bind : peers) {
-            nodes.add(start("n" + nodes.size(), "cluster: { bind: %s, peers: %s }".formatted(bind, peers)));
-        }
-        for (AdminNode node : nodes) {
-            Await.until("two peers", () -> read(node, "/cluster", "/peers").size() == 2);
-        }
+        List<AdminNode> nodes = startCluster(3);
 
         assertThat(startOnAll(nodes)).containsExactlyInAnyOrder(200, 409, 409);
         for (AdminNode node : nodes) {
@@ -213,6 +203,79 @@ final class DrillControlIT {
             awaitValue(node, "/drills", "/last/end/reason", "real-failure");
             assertThat(whoServes(node)).isEqualTo("primary");
         }
+    }
+
+    @Test
+    void aFailedNodeIsUnreadyAndStillServesUntilTheDrillEndsOrNoOtherIsLeft() throws Exception {
+        List<AdminNode> nodes = startCluster(2);
+        AdminNode failed = nodes.get(0);
+        AdminNode other = nodes.get(1);
+        failFirstNode(other, false);
+
+        awaitValue(failed, "/status", "/node/readiness/ready", "false");
+        assertThat(failed.get("/ready").status()).isEqualTo(503);
+        assertThat(failed.get("/ready").text()).contains("lose-n0");
+        assertThat(other.get("/ready").status()).isEqualTo(200);
+        assertThat(whoServes(failed)).isEqualTo("primary");
+        awaitReported(other, "unreadyMillis");
+
+        other.change("/drills/stop", "{}");
+
+        awaitReported(other, "readyMillis");
+        assertThat(failed.get("/ready").status()).isEqualTo(200);
+
+        failFirstNode(failed, false);
+        zones.stop(other);
+
+        awaitValue(failed, "/drills", "/last/end/reason", "real-failure");
+        assertThat(failed.get("/ready").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aHeldNodeIsReadyAndRaisesAnAlarmWhenNoOtherIsLeft() throws Exception {
+        List<AdminNode> nodes = startCluster(2);
+        AdminNode failed = nodes.get(0);
+        failFirstNode(failed, true);
+        assertThat(failed.get("/ready").status()).isEqualTo(503);
+
+        zones.stop(nodes.get(1));
+
+        awaitValue(failed, "/drills", "/running/alarm", "no ready node is left to take over from node n0");
+        assertThat(failed.get("/ready").status()).isEqualTo(200);
+    }
+
+    private static void failFirstNode(AdminNode through, boolean hold) throws Exception {
+        Await.until(
+                "n1 can take over",
+                () -> through.node().drills().nodes().refusals(List.of("n0")).isEmpty());
+        String both = "{\"force\": true, \"plan\": \"fail: [ { node: n0 }, { node: n1 } ]\"}";
+        assertThat(through.post("/drills/start", both).status()).isEqualTo(409);
+        String plan = "\"plan\": \"{ name: lose-n0, fail: { node: n0 }, duration: 1h }\"";
+        assertThat(through.change("/drills/preview", "{" + plan + "}").at("/nodes/0/survivors"))
+                .hasToString("[\"n1\"]");
+        through.change("/drills/start", "{\"hold\": " + hold + ", " + plan + "}");
+    }
+
+    private static void awaitReported(AdminNode node, String time) {
+        Await.until("a report", () -> !read(node, "/drills/reports", "/reports").isEmpty());
+        Await.until(
+                time,
+                () -> read(node, "/drills/reports/latest", "/failedNodes/0").has(time));
+    }
+
+    private List<AdminNode> startCluster(int size) throws Exception {
+        List<String> peers = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            peers.add("127.0.0.1:" + ReservedPort.next());
+        }
+        List<AdminNode> nodes = new ArrayList<>();
+        for (String bind : peers) {
+            nodes.add(start("n" + nodes.size(), "cluster: { bind: %s, peers: %s }".formatted(bind, peers)));
+        }
+        for (AdminNode node : nodes) {
+            Await.until("all peers", () -> read(node, "/cluster", "/peers").size() == size - 1);
+        }
+        return nodes;
     }
 
     private static List<Integer> startOnAll(List<AdminNode> nodes) throws Exception {

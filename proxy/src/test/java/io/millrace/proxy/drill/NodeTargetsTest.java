@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class NodeTargetsTest {
 
-    private final NodeTargets cluster = new NodeTargets(new TreeMap<>(), new TreeMap<>());
+    private final NodeTargets cluster = new NodeTargets(new TreeMap<>(), new TreeMap<>(), null);
 
     NodeTargetsTest() {
         add("a", State.READY, 1);
         add("b", State.READY, 1);
     }
 
-    private void add(String name, State state, long addresses) {
+    private void add(String name, State state, long addresses, String... pools) {
+        Set<Long> served = Stream.of(pools).map(NodeCondition::id).collect(Collectors.toSet());
         cluster.reachable().put(name, true);
-        cluster.reports().put(name, new NodeCondition(state, addresses, Set.of(), Map.of(), Map.of()));
+        cluster.reports().put(name, new NodeCondition(state, addresses, served, Map.of(), Map.of()));
     }
 
     @Test
@@ -36,6 +39,17 @@ final class NodeTargetsTest {
                 .singleElement()
                 .asString()
                 .contains("take over from node other-region");
+    }
+
+    @Test
+    void aNodeThatHasLostItsBackendsDoesNotTakeOver() {
+        add("a", State.READY, 1, "web", "api");
+        add("c", State.READY, 1, "api");
+        add("d", State.READY, 1, "web");
+        NodeTargets tracking = new NodeTargets(cluster.reachable(), cluster.reports(), List.of("web", "down"));
+
+        assertThat(cluster.survivors("a", List.of("a"))).containsExactly("c", "d");
+        assertThat(tracking.survivors("a", List.of("a"))).containsExactly("d");
     }
 
     @Test
