@@ -295,6 +295,14 @@ public final class Monitor {
         change(nowNanos -> watch.restart(pools, nowNanos));
     }
 
+    /**
+     * Replaces the pools whose health another node doubts, and probes those that are new among them at once. Returns those
+     * in which a member has passed a check since.
+     */
+    public Set<String> confirm(Set<String> pools) {
+        return stopped ? Set.of() : onLoop(() -> watch.confirm(pools, nanoClock.getAsLong()));
+    }
+
     /** The tiers that have lost traffic, by pool. It waits for the loop. */
     public Map<String, List<FailbackProgress>> failbacks() {
         return stopped ? Map.of() : onLoop(() -> watch.failbacks(nanoClock.getAsLong()));
@@ -378,6 +386,9 @@ public final class Monitor {
                 ref.pool().stopAwaiting(ref.member());
                 if (result.outcome() != Outcome.INCONCLUSIVE) {
                     ref.pool().probed(ref.member(), result.outcome() != Outcome.FAIL, nowNanos);
+                }
+                if (result.outcome() == Outcome.PASS || result.outcome() == Outcome.DEGRADED) {
+                    ref.pool().confirmation().onPassed(ref.member(), startedNanos);
                 }
                 if (ref.pool().drillAwaitsProbe(ref.member(), result, startedNanos, nowNanos)) {
                     checker.repeatAtFastInterval(check);

@@ -82,6 +82,7 @@ public final class PoolHealth {
     private final Set<Member> watched = new LinkedHashSet<>();
     private final Gone gone = new Gone();
     private final RestartGate restartGate = new RestartGate();
+    private final PoolConfirmation confirmation = new PoolConfirmation();
     private LastResortSelection lastResort = new LastResortSelection();
     private FirstCheckGate gate = new FirstCheckGate();
     private Selection selection;
@@ -289,6 +290,15 @@ public final class PoolHealth {
         holds.restart();
         restartGate.restart(progress, nowNanos);
         news = true;
+    }
+
+    /** See {@link Monitor#confirm}. */
+    boolean confirm(boolean wanted, long nowNanos) {
+        return confirmation.ask(wanted, members, this::suspect, nowNanos);
+    }
+
+    PoolConfirmation confirmation() {
+        return confirmation;
     }
 
     List<FailbackProgress> failbacks(long nowNanos) {

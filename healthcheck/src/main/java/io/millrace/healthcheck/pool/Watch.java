@@ -178,6 +178,16 @@ final class Watch {
         tiers.forEach(checker::restart);
     }
 
+    Set<String> confirm(Set<String> pools, long nowNanos) {
+        Set<String> confirmed = new HashSet<>();
+        entries.forEach((name, entry) -> {
+            if (entry.pool.confirm(pools.contains(name), nowNanos)) {
+                confirmed.add(name);
+            }
+        });
+        return confirmed;
+    }
+
     Map<String, List<FailbackProgress>> failbacks(long nowNanos) {
         Map<String, List<FailbackProgress>> all = new HashMap<>();
         entries.forEach((name, entry) -> all.put(name, entry.pool.failbacks(nowNanos)));

@@ -3,6 +3,8 @@ package io.millrace.proxy.config;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.name.NamePolicy;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A whole configuration that has passed every check: names are unique, every pool that is named exists.
@@ -40,5 +42,13 @@ public record Config(
         pools = List.copyOf(pools);
         alarms = List.copyOf(alarms);
         links = List.copyOf(links);
+    }
+
+    /** The names of the pools that UDP listeners use. */
+    public Set<String> udpPools() {
+        return listeners.stream()
+                .filter(listener -> listener.protocol() == Protocol.UDP)
+                .map(ListenerConfig::pool)
+                .collect(Collectors.toSet());
     }
 }

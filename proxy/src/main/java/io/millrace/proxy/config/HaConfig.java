@@ -25,6 +25,11 @@ public record HaConfig(
         addresses = List.copyOf(addresses);
     }
 
+    /** Whether {@code track: []} has the node keep its addresses whatever happens to its backends. */
+    public boolean neverYields() {
+        return !addresses.isEmpty() && track != null && track.isEmpty();
+    }
+
     /** Whether {@code address} is a virtual one, which this machine need not hold yet. */
     public boolean isVirtual(InetAddress address) {
         return addresses.stream().anyMatch(each -> each.ip().equals(address));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   version 1 (1 byte), state (1), addresses (8)
- *   count (2), then each served pool:   id (8)
+ *   count (2), then each served pool:   id (8), confirmed (1)
  *   count (2), then each tier:          pool id (8), tier (1), parts (2), phase (1), seconds (4)
  *   count (2), then each held policy:   id (8), proven (1), seconds (4; -1 unless its hold-down is running)
  * </pre>
@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param addresses a hash of its virtual addresses; 0 for none
  * @param servedPools the pools that have an endpoint there
+ * @param confirmedPools those of them that have passed a check since a peer began to lack them
  * @param failbacks the tiers that have lost traffic, by pool
  */
 @NullMarked
@@ -41,10 +42,12 @@ public record NodeCondition(
         State state,
         long addresses,
         Set<Long> servedPools,
+        Set<Long> confirmedPools,
         Map<Long, List<FailbackProgress>> failbacks,
         Map<Long, PolicyHold> policyHolds) {
 
-    public static final NodeCondition STARTING = new NodeCondition(State.UNSETTLED, 0, Set.of(), Map.of(), Map.of());
+    public static final NodeCondition STARTING =
+            new NodeCondition(State.UNSETTLED, 0, Set.of(), Set.of(), Map.of(), Map.of());
 
     /** Each list is cut to this length, so that the three fit into one report. */
     static final int MAX_ITEMS = 6_000;
@@ -53,7 +56,7 @@ public record NodeCondition(
     private static final List<State> STATES = List.of(State.UNSETTLED, State.WITHDRAWN, State.YIELDING, State.READY);
     private static final List<Phase> PHASES = List.of(Phase.FAILED, Phase.OPERATOR, Phase.HOLD_DOWN, Phase.RAMP);
     private static final int HEAD_BYTES = 16;
-    private static final int ITEM_BYTES = 8 + 16 + 13;
+    private static final int ITEM_BYTES = 9 + 16 + 13;
 
     /** Whether a node is ready, or why not. */
     public enum State {
@@ -100,6 +103,10 @@ public record NodeCondition(
         return servedPools.contains(id(pool));
     }
 
+    public boolean confirms(String pool) {
+        return confirmedPools.contains(id(pool));
+    }
+
     /** The progress of a tier that has lost traffic; null for one that has not. */
     public @Nullable FailbackProgress failback(String pool, int tier) {
         return FailbackProgress.of(tier, failbacks.getOrDefault(id(pool), List.of()));
@@ -117,7 +124,7 @@ public record NodeCondition(
         int longest = Math.max(served.size(), Math.max(tiers.size(), holds.size()));
         ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + ITEM_BYTES * longest);
         out.put(VERSION).put((byte) STATES.indexOf(state)).putLong(addresses).putShort((short) served.size());
-        served.forEach(out::putLong);
+        served.forEach(pool -> out.putLong(pool).put((byte) (confirmedPools.contains(pool) ? 1 : 0)));
         out.putShort((short) tiers.size());
         for (Map.Entry<Long, FailbackProgress> each : tiers) {
             FailbackProgress tier = each.getValue();
@@ -146,8 +153,13 @@ public record NodeCondition(
             State state = STATES.get(in.get());
             long addresses = in.getLong();
             Set<Long> served = new HashSet<>();
+            Set<Long> confirmed = new HashSet<>();
             for (int left = in.getShort(); left > 0; left--) {
-                served.add(in.getLong());
+                long pool = in.getLong();
+                served.add(pool);
+                if (in.get() != 0) {
+                    confirmed.add(pool);
+                }
             }
             Map<Long, List<FailbackProgress>> failbacks = new HashMap<>();
             for (int left = in.getShort(); left > 0; left--) {
@@ -163,7 +175,7 @@ public record NodeCondition(
                 int seconds = in.getInt();
                 holds.put(policy, new PolicyHold(proven, seconds < 0 ? null : Duration.ofSeconds(seconds)));
             }
-            return new NodeCondition(state, addresses, served, failbacks, holds);
+            return new NodeCondition(state, addresses, served, confirmed, failbacks, holds);
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException malformed) {
             return null;
         }

@@ -52,6 +52,7 @@ public final class PoolHolds {
 
     private final TierUse use = new TierUse();
     private Collection<Pool> pools = List.of();
+    private Set<String> udpPools = Set.of();
     private volatile List<Active> applied = List.of();
     private Set<Decision> failbacksDone = Set.of();
 
@@ -106,7 +107,7 @@ public final class PoolHolds {
         if (hold == null || (hold.ended() && known == null)) {
             return;
         }
-        use.sample(pools, decisions.nowNanos());
+        use.sample(pools, udpPools, decisions.nowNanos());
         loosened.remove(key);
         FailbackHold recorded = known == null ? null : parse(known);
         if (known != null && known.shared() && recorded != null && hold.parts() > recorded.parts()) {
@@ -160,9 +161,11 @@ public final class PoolHolds {
      * @param failbacks as {@link NodeHealth#failbacks}
      * @return the pools with an unused hold that a peer contradicts
      */
-    public Set<String> review(Collection<Pool> present, Map<String, List<FailbackProgress>> failbacks) {
+    public Set<String> review(
+            Collection<Pool> present, Set<String> presentUdp, Map<String, List<FailbackProgress>> failbacks) {
         pools = present;
-        use.sample(pools, decisions.nowNanos());
+        udpPools = presentUdp;
+        use.sample(pools, udpPools, decisions.nowNanos());
         for (Active change : List.copyOf(loosened.values())) {
             FailbackHold hold = change.hold();
             FailbackProgress progress = progress(failbacks, hold);
@@ -185,7 +188,7 @@ public final class PoolHolds {
     }
 
     private void shareUsed() {
-        use.sample(pools, decisions.nowNanos());
+        use.sample(pools, udpPools, decisions.nowNanos());
         applied.stream()
                 .filter(active -> active.decision().unused() && backupIsUsed(active.hold()))
                 .forEach(active -> record(active.hold(), null));

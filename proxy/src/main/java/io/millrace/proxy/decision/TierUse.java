@@ -5,6 +5,7 @@ import io.millrace.proxy.pool.Pool;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -26,11 +27,20 @@ final class TierUse {
     private Map<Tier, Use> uses = Map.of();
     private long nowNanos;
 
-    void sample(Collection<Pool> pools, long atNanos) {
+    /** UDP endpoints need not reply, so a flow of {@code udpPools} counts when its endpoint is picked. */
+    void sample(Collection<Pool> pools, Set<String> udpPools, long atNanos) {
         nowNanos = atNanos;
         Map<Tier, Long> clients = new HashMap<>();
         for (Pool pool : pools) {
-            if (pool.plan().tiers().manualFailback()) {
+            if (!pool.plan().tiers().manualFailback()) {
+                continue;
+            }
+            if (udpPools.contains(pool.name())) {
+                long[] picks = pool.picksByTier();
+                for (int tier = 0; tier < picks.length; tier++) {
+                    clients.put(new Tier(pool.name(), tier), picks[tier]);
+                }
+            } else {
                 for (MemberPlan member : pool.plan().members()) {
                     clients.merge(
                             new Tier(pool.name(), member.tier()),

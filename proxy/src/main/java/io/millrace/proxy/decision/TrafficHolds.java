@@ -50,6 +50,7 @@ public final class TrafficHolds {
     private final Decisions decisions;
     private final NodeConditions peers;
     private final Reachability reachability;
+    private final PolicyIndex index = new PolicyIndex();
     private final AtomicBoolean queued = new AtomicBoolean();
 
     /** Policies whose hold has begun or ended in the manager, and is not recorded yet. */
@@ -79,7 +80,7 @@ public final class TrafficHolds {
                 failbacksDone = Set.copyOf(decisions.view().active(FAILBACK));
                 // A monitoring agent on a machine that is cut off is no client.
                 next.queries().ignore(resolver -> reachability.silence().silent() && reachability.isLocal(resolver));
-                unproven = new UnprovenHolds(decisions, peers, next, reachability);
+                unproven = new UnprovenHolds(decisions, peers, next, reachability, index);
                 unproven.takeOverHoldDowns();
             }
             manager = next;
@@ -164,7 +165,7 @@ public final class TrafficHolds {
         releasing.keySet().retainAll(status.holds());
         Map<PolicyId, String> due = new HashMap<>(releasing);
         due.keySet().removeIf(id -> {
-            PolicyStatus policy = find(status, id);
+            PolicyStatus policy = index.find(status, id);
             return policy == null || !policy.available(PoolRole.DEFAULT);
         });
         if (!due.isEmpty()) {
@@ -190,7 +191,7 @@ public final class TrafficHolds {
         List<PolicyId> unused = new ArrayList<>();
         List<PolicyId> ended = new ArrayList<>();
         for (PolicyId id : policies) {
-            PolicyStatus policy = find(status, id);
+            PolicyStatus policy = index.find(status, id);
             Decision recorded = view.active(key(id));
             boolean held = status.holds().contains(id);
             doubts.remove(id);
@@ -242,7 +243,7 @@ public final class TrafficHolds {
     private void writeHolds(OverrideScope scope, Origin origin, List<PolicyId> policies, TrafficStatus status) {
         List<Edit> edits = new ArrayList<>();
         for (PolicyId id : policies) {
-            PolicyStatus policy = find(status, id);
+            PolicyStatus policy = index.find(status, id);
             if (policy != null && policy.policy().manualFailback() && decisions.keepsHolds()) {
                 edits.add(Edit.set(key(id), "backup", null));
             }
@@ -268,13 +269,6 @@ public final class TrafficHolds {
                 unused ? OverrideScope.NODE : scope(),
                 decisions.automatic("the policy uses its default pools again"),
                 edits));
-    }
-
-    static @Nullable PolicyStatus find(TrafficStatus status, PolicyId id) {
-        return status.table().policies(id.service()).stream()
-                .filter(policy -> policy.id().equals(id))
-                .findFirst()
-                .orElse(null);
     }
 
     private static PolicyId policy(Decision decision) {

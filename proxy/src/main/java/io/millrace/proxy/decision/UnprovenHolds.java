@@ -50,6 +50,7 @@ final class UnprovenHolds {
     private final NodeConditions peers;
     private final TrafficManager manager;
     private final Reachability reachability;
+    private final PolicyIndex index;
 
     /** Each with the pools that it has left. */
     private final Map<PolicyId, PoolRole> unproven = new HashMap<>();
@@ -61,7 +62,13 @@ final class UnprovenHolds {
 
     private long silencesEnded;
 
-    UnprovenHolds(Decisions decisions, NodeConditions peers, TrafficManager manager, Reachability reachability) {
+    UnprovenHolds(
+            Decisions decisions,
+            NodeConditions peers,
+            TrafficManager manager,
+            Reachability reachability,
+            PolicyIndex index) {
+        this.index = index;
         this.reachability = reachability;
         this.decisions = decisions;
         this.peers = peers;
@@ -80,7 +87,7 @@ final class UnprovenHolds {
         if (unproven.get(id) == PoolRole.DEFAULT) {
             remove(id);
         } else if (!status.holds().contains(id) && !peers.presence().complete()) {
-            PolicyStatus policy = TrafficHolds.find(status, id);
+            PolicyStatus policy = index.find(status, id);
             if (policy != null && policy.policy().manualFailback() && !policy.available(PoolRole.BACKUP)) {
                 add(id, PoolRole.BACKUP);
             }
@@ -104,8 +111,8 @@ final class UnprovenHolds {
             manager.probeDownAddresses();
         }
         TrafficStatus status = manager.status();
-        Map.copyOf(unproven).forEach((id, left) -> {
-            PolicyStatus policy = TrafficHolds.find(status, id);
+        new HashMap<>(unproven).forEach((id, left) -> {
+            PolicyStatus policy = index.find(status, id);
             boolean begun = left == PoolRole.DEFAULT;
             if (policy == null) {
                 remove(id);
@@ -184,7 +191,8 @@ final class UnprovenHolds {
         TrafficStatus status = manager.status();
         boolean ownOverrides = !status.holds().isEmpty() && TrafficOverrides.anyLocal(decisions.view());
         Map<Long, PolicyHold> holds = new HashMap<>();
-        status.holds()
+        status.holds().stream()
+                .limit(NodeCondition.MAX_ITEMS)
                 .forEach(id -> holds.put(
                         NodeCondition.id(id),
                         new PolicyHold(!ownOverrides && !unproven.containsKey(id), status.failbackIn(id))));

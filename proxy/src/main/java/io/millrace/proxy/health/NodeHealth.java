@@ -287,6 +287,11 @@ public final class NodeHealth implements AutoCloseable {
         monitor.restart(pools);
     }
 
+    /** As {@link Monitor#confirm}. */
+    public synchronized Set<String> confirm(Set<String> pools) {
+        return monitor.confirm(pools);
+    }
+
     /** As {@link Monitor#failbacks}. */
     public synchronized Map<String, List<FailbackProgress>> failbacks() {
         return monitor.failbacks();

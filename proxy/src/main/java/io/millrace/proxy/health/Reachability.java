@@ -16,7 +16,9 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -28,13 +30,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the health loop, except for the public methods.
  * <br>Time: it counts rounds, not time, so a pause of this process is no silence.
- * <br>Limits: {@value #PER_ROUND} probes in a round, each for {@value #LASTING_ROUND} rounds.
+ * <br>Limits: {@value #PER_ROUND} probes in a round, but {@value #WIDE_ROUND} in the second; each for {@value #LASTING_ROUND} rounds.
  */
 @NullMarked
 public final class Reachability implements Prober {
 
     private static final long ROUND_MILLIS = 200;
     private static final int PER_ROUND = 8;
+
+    /** A large site can lose most of its machines and still serve. */
+    private static final int WIDE_ROUND = 128;
+
+    /** A search begins after this time without an answer, even if the checks wait longer. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** One lost packet is no silence. This round begins before default checks can mark an endpoint DOWN. */
     private static final int SILENT_ROUND = 3;
@@ -44,7 +52,7 @@ public final class Reachability implements Prober {
     private final HealthNetwork network;
     private final EventLoop loop;
     private final LongSupplier nanoClock;
-    private final Deque<Attempt> attempts = new ArrayDeque<>();
+    private final Deque<List<Attempt>> attempts = new ArrayDeque<>();
     private volatile List<Check> witnesses = List.of();
     private volatile Runnable listener = () -> {};
     private volatile Silence silence = Silence.NEVER;
@@ -54,6 +62,11 @@ public final class Reachability implements Prober {
 
     /** When the latest probe started that was answered. */
     private long answeredNanos;
+
+    private @Nullable InetAddress answeredBy;
+
+    /** Runs from the first probe after the last answer. */
+    private @Nullable Future<?> patience;
 
     Reachability(HealthNetwork network, LongSupplier nanoClock) {
         this.network = network;
@@ -93,16 +106,21 @@ public final class Reachability implements Prober {
             return network.start(probe, target, next);
         }
         long startedNanos = nanoClock.getAsLong();
+        if (patience == null && !(probe instanceof Probe.Command) && isRemote(target)) {
+            patience = loop.schedule(this::search, PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+        }
         return network.start(probe, target, result -> {
             onResult(probe, target, result, startedNanos);
             next.onResult(result);
         });
     }
 
+    private boolean isRemote(Target target) {
+        return !target.address().isUnresolved() && !isLocal(target.address().getAddress());
+    }
+
     private void onResult(Probe probe, Target target, ProbeResult result, long startedNanos) {
-        if (result.outcome() == Outcome.INCONCLUSIVE
-                || target.address().isUnresolved()
-                || isLocal(target.address().getAddress())) {
+        if (result.outcome() == Outcome.INCONCLUSIVE || !isRemote(target)) {
             return;
         }
         // The result of a program does not show whether it used the network.
@@ -114,6 +132,7 @@ public final class Reachability implements Prober {
             search();
         } else if (!unanswered && !program) {
             answeredNanos = Instants.later(answeredNanos, startedNanos);
+            answeredBy = target.address().getAddress();
             endSearch(startedNanos);
         }
     }
@@ -136,9 +155,8 @@ public final class Reachability implements Prober {
             endSearch(nanoClock.getAsLong());
             return;
         }
-        int count = Math.min(PER_ROUND, all.size());
-        while (attempts.size() > count * (LASTING_ROUND - 1)) {
-            attempts.remove().cancel();
+        if (attempts.size() == LASTING_ROUND) {
+            attempts.remove().forEach(Attempt::cancel);
         }
         round = Math.min(round + 1, LASTING_ROUND + 1);
         if (round == SILENT_ROUND) {
@@ -146,11 +164,20 @@ public final class Reachability implements Prober {
         } else if (round == LASTING_ROUND) {
             publish(new Silence(Stage.LASTING, silence.sinceNanos(), silence.endedNanos(), silence.ends()));
         }
-        for (int i = 0; i < count; i++) {
-            Check witness = all.get(nextWitness % all.size());
-            nextWitness = (nextWitness + 1) % all.size();
-            attempts.add(start(witness.probe(), witness.target(), this::onWitness));
+        Set<Check> chosen = new LinkedHashSet<>();
+        if (round == 1) {
+            all.stream()
+                    .filter(witness -> witness.target().address().getAddress().equals(answeredBy))
+                    .findFirst()
+                    .ifPresent(chosen::add);
         }
+        for (int i = 0; i < Math.min(round == 2 ? WIDE_ROUND : PER_ROUND, all.size()); i++) {
+            chosen.add(all.get(nextWitness % all.size()));
+            nextWitness = (nextWitness + 1) % all.size();
+        }
+        attempts.add(chosen.stream()
+                .map(witness -> start(witness.probe(), witness.target(), this::onWitness))
+                .toList());
     }
 
     /* A node without file descriptors has learned nothing about its network. */
@@ -161,12 +188,16 @@ public final class Reachability implements Prober {
     }
 
     private void endSearch(long startedNanos) {
+        if (patience != null) {
+            patience.cancel(false);
+            patience = null;
+        }
         if (rounds == null) {
             return;
         }
         rounds.cancel(false);
         rounds = null;
-        attempts.forEach(Attempt::cancel);
+        attempts.forEach(each -> each.forEach(Attempt::cancel));
         attempts.clear();
         if (silence.silent()) {
             // An answer to a probe from before the silence was only slow.

@@ -7,22 +7,21 @@ import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.pool.Pool;
 import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.sessionsync.key.Mix;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Chooses the probes with which {@link Reachability} tests the node's network: one for each endpoint on another machine. */
@@ -30,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Witnesses {
 
     private final Predicate<InetAddress> isLocal;
-    private final List<List<Check>> zones = new ArrayList<>();
+    private final Map<String, List<Check>> zones = new LinkedHashMap<>();
 
     /** Whether any of them answers for certain while it is healthy. A UDP endpoint may ignore a TCP connect. */
     private boolean certain;
@@ -39,12 +38,9 @@ public final class Witnesses {
         this.isLocal = isLocal;
     }
 
-    /** The probes, alternating between zones, so that the first few find a zone that has survived. */
+    /** The probes, mixed so that the first few find a zone or a machine that has survived. */
     public static List<Check> of(Config config, Collection<Pool> pools, Predicate<InetAddress> isLocal) {
-        Set<String> udpPools = config.listeners().stream()
-                .filter(listener -> listener.protocol() == Protocol.UDP)
-                .map(ListenerConfig::pool)
-                .collect(Collectors.toSet());
+        Set<String> udpPools = config.udpPools();
         Witnesses all = new Witnesses(isLocal);
         pools.forEach(pool -> all.add(pool, udpPools.contains(pool.name())));
         if (config.gtm() != null) {
@@ -54,7 +50,6 @@ public final class Witnesses {
     }
 
     private void add(Pool pool, boolean udp) {
-        Map<String, List<Check>> byZone = new LinkedHashMap<>();
         for (int index = 0; index < pool.endpoints().size(); index++) {
             Endpoint endpoint = pool.endpoints().get(index);
             MemberPlan member = pool.plan().members().get(index);
@@ -62,12 +57,11 @@ public final class Witnesses {
             boolean networkCheck = check != null && !(check.probe() instanceof Probe.Command);
             Check probe = check != null && networkCheck ? cheapest(check) : LinkPlans.reach(endpoint.address());
             if (member.admin() != AdminState.MAINTENANCE && isRemote(probe)) {
-                byZone.computeIfAbsent(member.zone(), zone -> new ArrayList<>())
+                zones.computeIfAbsent(member.zone(), zone -> new ArrayList<>())
                         .addAll(LinkPlans.overEachLink(probe, endpoint.linksOrNull()));
                 certain |= networkCheck || !udp;
             }
         }
-        zones.addAll(byZone.values());
     }
 
     private void add(AddressPool pool) {
@@ -77,7 +71,7 @@ public final class Witnesses {
                 .filter(check -> !(check.probe() instanceof Probe.Command) && isRemote(check))
                 .map(Witnesses::cheapest)
                 .toList();
-        zones.add(probes);
+        zones.computeIfAbsent(pool.name(), zone -> new ArrayList<>()).addAll(probes);
         certain |= !probes.isEmpty();
     }
 
@@ -91,13 +85,22 @@ public final class Witnesses {
         return overTcp ? new Check(new Probe.Reach(), check.target(), check.timing()) : check;
     }
 
+    /* One probe for each machine comes before the second of any, and among those the zones take turns. */
     private List<Check> interleaved() {
-        Set<Check> all = new LinkedHashSet<>();
-        for (int index = 0; !zones.isEmpty(); index++) {
-            int at = index;
-            zones.removeIf(zone -> zone.size() <= at);
-            zones.forEach(zone -> all.add(zone.get(at)));
+        Map<Check, Long> ranks = new LinkedHashMap<>();
+        Map<InetAddress, Long> perMachine = new HashMap<>();
+        for (List<Check> zone : zones.values()) {
+            // Files often list the machines of a rack together.
+            zone.sort(Comparator.comparingLong(
+                    check -> Mix.of(check.target().address().hashCode())));
+            int turn = 0;
+            for (Check check : zone) {
+                if (!ranks.containsKey(check)) {
+                    long earlier = perMachine.merge(check.target().address().getAddress(), 1L, Long::sum) - 1;
+                    ranks.put(check, (earlier << Integer.SIZE) + (earlier == 0 ? turn++ : 0));
+                }
+            }
         }
-        return List.copyOf(all);
+        return ranks.keySet().stream().sorted(Comparator.comparing(ranks::get)).toList();
     }
 }

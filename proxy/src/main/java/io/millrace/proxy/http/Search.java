@@ -58,7 +58,7 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     private HttpSettings settings;
     private Client client;
     private List<Endpoint> tried;
-    private int poolRestarts;
+    private int retryEpoch;
 
     /** The endpoint whose connection was lost last, to be connected to once more when there is no other; null when it was. */
     private Endpoint lost;
@@ -290,8 +290,8 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
     // ---- an endpoint
 
     private void attempt(long nowNanos) {
-        if (poolRestarts != pool.restarts()) {
-            poolRestarts = pool.restarts();
+        if (retryEpoch != pool.retryEpoch()) {
+            retryEpoch = pool.retryEpoch();
             tried = null;
         }
         boolean awaitsChecks = pool.awaitsChecks();
@@ -634,7 +634,7 @@ final class Search implements Connecting.Listener, SharedUpstreams.Waiter, Http2
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && worker.cutOffSince(exchange.arrivedNanos());
+        return failure.mayBeOwnNetwork() && pool.cutOffSince(worker, exchange.arrivedNanos());
     }
 
     @Override

@@ -85,7 +85,7 @@ final class SharedOpening extends Deadline
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && worker.cutOffSince(wantedNanos);
+        return failure.mayBeOwnNetwork() && pool.cutOffSince(worker, wantedNanos);
     }
 
     @Override

@@ -85,7 +85,7 @@ public final class TcpDownstream extends ProtocolConnection
     private ConnectionSession session;
 
     private List<Endpoint> tried;
-    private int poolRestarts;
+    private int retryEpoch;
     private Connecting connecting;
 
     /** Null unless this connection has had to wait for first health checks. */
@@ -177,8 +177,8 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     private void connectNext() {
-        if (poolRestarts != pool.restarts()) {
-            poolRestarts = pool.restarts();
+        if (retryEpoch != pool.retryEpoch()) {
+            retryEpoch = pool.retryEpoch();
             tried = null;
         }
         long nowNanos = worker.nowNanos();
@@ -461,7 +461,7 @@ public final class TcpDownstream extends ProtocolConnection
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && worker.cutOffSince(acceptedNanos);
+        return failure.mayBeOwnNetwork() && pool.cutOffSince(worker, acceptedNanos);
     }
 
     @Override

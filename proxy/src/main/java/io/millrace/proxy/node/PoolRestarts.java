@@ -4,11 +4,13 @@ import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.FailbackProgress.Phase;
+import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.decision.NodeCondition;
 import io.millrace.proxy.health.NodeHealth;
 import io.millrace.proxy.health.Silence;
 import io.millrace.proxy.pool.Pool;
 import io.millrace.proxy.upstream.Endpoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,9 +34,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PoolRestarts {
-
-    /** By then the endpoints are DOWN, so that no pool can fail over to one that is silent too. */
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /**
      * An ARP or neighbor lookup that began during an outage can still fail for a second after it, and would fail the
@@ -66,6 +65,11 @@ final class PoolRestarts {
     /** The pools without an endpoint. A pool that waits for checks counts as it did before. */
     Set<String> lacking() {
         return lacking;
+    }
+
+    /** Whether a pool waits for its restart. */
+    boolean pending(String pool) {
+        return dueNanos.containsKey(pool);
     }
 
     boolean pending() {
@@ -109,11 +113,16 @@ final class PoolRestarts {
         Set<String> onRecovery = new HashSet<>();
         for (Pool pool : pools) {
             String name = pool.name();
-            boolean unreachable = silence.silent() && isChecked(pool) && !hasLocalEndpoint(pool);
+            boolean silent = silence.silent() && !hasLocalEndpoint(pool);
+            pool.unreachable(silent);
+            if (silent) {
+                pool.nextRetryEpoch();
+            }
+            boolean unreachable = silent && isChecked(pool);
             if (silence.silent()) {
                 localClients.computeIfAbsent(name, first -> localClients(pool));
             }
-            if (unreachable && nowNanos - silence.sinceNanos() < LONGEST_PAUSE_NANOS) {
+            if (unreachable && awaitsVerdicts(pool, nowNanos - silence.sinceNanos())) {
                 paused.add(name);
             }
             if ((unreachable && silence.lasting()) || (!pool.awaitsChecks() && !pool.hasEndpoint())) {
@@ -131,6 +140,17 @@ final class PoolRestarts {
                     .filter(pool -> dueNanos.containsKey(pool.name()) && nowNanos - dueNanos.get(pool.name()) >= 0)
                     .toList());
         }
+    }
+
+    /* Until all its endpoints are DOWN, a pool would fail over to one that is silent too. */
+    private static boolean awaitsVerdicts(Pool pool, long silentNanos) {
+        CheckTiming timing = pool.plan().members().get(0).check().timing();
+        Duration verdict = timing.interval()
+                .plus(timing.timeout())
+                .plus(timing.fastInterval().multipliedBy(timing.fall()));
+        return silentNanos < verdict.toNanos()
+                && !pool.endpoints().stream()
+                        .allMatch(endpoint -> endpoint.outage().down());
     }
 
     /* A pool that has served clients from this machine meanwhile has failed over for real. */
@@ -154,7 +174,7 @@ final class PoolRestarts {
 
     void restart(List<Pool> pools) {
         if (!pools.isEmpty()) {
-            pools.forEach(Pool::countRestart);
+            pools.forEach(Pool::nextRetryEpoch);
             decisions.holds().restart(pools.stream().collect(Collectors.toMap(Pool::name, this::failbacksOfPeers)));
             pools.forEach(pool -> dueNanos.remove(pool.name()));
         }

@@ -5,6 +5,7 @@ import io.millrace.gtm.model.PoolAddress;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.DetectionProfile;
 import io.millrace.proxy.config.GtmConfig;
 import io.millrace.proxy.config.HaConfig;
 import io.millrace.proxy.decision.Decisions;
@@ -21,7 +22,6 @@ import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.replicate.Replica;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,9 +55,6 @@ public final class Recovery {
     /** Peers and endpoints that fall silent further apart than this are separate failures. */
     private static final long TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A node waits for its peers twice as long as it was cut off, since TCP backs off by as much, and at least this long. */
-    private static final long SHORTEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     private enum Phase {
         CONNECTED(null),
         ISOLATED("isolated: no peer and no endpoint answers"),
@@ -79,7 +76,12 @@ public final class Recovery {
     private final List<Worker> workers;
     private final Replica replica;
     private final long readyWithinNanos;
+
+    /** How long living peers take to reconnect. */
+    private final long peerWaitNanos;
+
     private final BooleanSupplier serving;
+    private final AddressTracking tracking;
     private final PoolRestarts restarts;
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile @Nullable Active active;
@@ -91,9 +93,11 @@ public final class Recovery {
     private volatile @Nullable Long aloneSinceNanos;
 
     private long silencesEnded;
-    private long deadlineNanos;
+
+    /** When the present wait for peers or for first checks began. */
+    private long phaseNanos;
+
     private boolean hasServed;
-    private boolean marksCutOff;
 
     Recovery(
             NodeDecisions decisions,
@@ -108,8 +112,10 @@ public final class Recovery {
         this.workers = workers;
         this.replica = replica;
         this.readyWithinNanos = cluster.readyWithin().toNanos();
+        this.peerWaitNanos = TimeUnit.SECONDS.toNanos(cluster.detection() == DetectionProfile.WIDE ? 10 : 5);
         this.serving = serving;
         this.restarts = new PoolRestarts(decisions, health);
+        this.tracking = new AddressTracking(decisions.peers(), health, restarts);
     }
 
     /** Why the node should get no clients although it serves; null if it should. */
@@ -118,7 +124,8 @@ public final class Recovery {
         if (drill != null && decisions.drills().failsThisNode()) {
             return "drill " + drill.plan().name() + " has failed this node";
         }
-        String problem = phase.problem;
+        Active now = active;
+        String problem = now != null && now.config().ha().neverYields() ? null : phase.problem;
         return problem != null ? problem : yielding;
     }
 
@@ -187,34 +194,46 @@ public final class Recovery {
         if (cutOff && silence.lasting()) {
             enter(Phase.ISOLATED);
         } else if (phase == Phase.ISOLATED || (cutOff && returned)) {
-            long waitNanos = Math.max(SHORTEST_WAIT_NANOS, 2 * (nowNanos - silence.sinceNanos()));
-            deadlineNanos = nowNanos + Math.min(readyWithinNanos, waitNanos);
+            phaseNanos = nowNanos;
             restarts.schedule(now.pools(), silence, nowNanos);
             enter(Phase.REJOINING);
         }
-        protectSessions(helpless && silence.silent(), cutOff, nowNanos);
+        if (returned) {
+            // The clients that arrived until now move no session and eject no endpoint, even if their connects end
+            // later.
+            workers.forEach(worker -> worker.markCutOff(nowNanos));
+        }
+        replica.cutOff(cutOff || (phase == Phase.REJOINING && !hasPeers));
+        long waitNanos = hasPeers ? readyWithinNanos : Math.min(readyWithinNanos, peerWaitNanos);
         boolean caughtUp =
-                (hasPeers && replica.settled() && store.shared().caughtUp()) || nowNanos - deadlineNanos >= 0;
+                (hasPeers && replica.settled() && store.shared().caughtUp()) || nowNanos - phaseNanos >= waitNanos;
         restarts.update(now.pools(), silence, phase != Phase.REJOINING || caughtUp, nowNanos);
         if (phase == Phase.REJOINING && caughtUp && !restarts.pending()) {
-            deadlineNanos = nowNanos + readyWithinNanos;
+            phaseNanos = nowNanos;
             enter(Phase.CHECKING);
         } else if (phase == Phase.CHECKING
-                && (now.pools().stream().noneMatch(Pool::awaitsChecks) || nowNanos - deadlineNanos >= 0)) {
+                && (now.pools().stream().noneMatch(Pool::awaitsChecks) || nowNanos - phaseNanos >= readyWithinNanos)) {
             enter(Phase.CONNECTED);
         }
         Map<String, List<FailbackProgress>> failbacks = health.failbacks();
-        Set<String> contradicted = decisions.holds().review(now.pools(), failbacks);
+        Set<String> contradicted =
+                decisions.holds().review(now.pools(), now.config().udpPools(), failbacks);
         if (phase == Phase.CONNECTED) {
             restarts.restart(now.pools().stream()
                     .filter(pool -> contradicted.contains(pool.name()))
                     .toList());
         }
-        track(now);
+        track(now, nowNanos);
         report(now, failbacks);
     }
 
     private boolean hasLocalEndpoint(Active now) {
+        List<String> track = now.config().ha().track();
+        if (track != null && !track.isEmpty()) {
+            return now.pools().stream()
+                    .filter(pool -> track.contains(pool.name()))
+                    .anyMatch(restarts::hasLocalEndpoint);
+        }
         GtmConfig gtm = now.config().gtm();
         return now.pools().stream().anyMatch(restarts::hasLocalEndpoint)
                 || (gtm != null
@@ -231,15 +250,6 @@ public final class Recovery {
                 && (phase != Phase.CONNECTED || Math.abs(sinceNanos - silentSinceNanos) <= TOGETHER_NANOS);
     }
 
-    /* Clients that arrive during a silence move no session and eject no endpoint, even if their connects end after it. */
-    private void protectSessions(boolean silent, boolean cutOff, long nowNanos) {
-        if (silent || marksCutOff) {
-            workers.forEach(worker -> worker.markCutOff(nowNanos + (silent ? 2 * STEP_NANOS : 0)));
-        }
-        marksCutOff = silent;
-        replica.cutOff(cutOff || (phase == Phase.REJOINING && !hasPeers));
-    }
-
     private void enter(Phase next) {
         if (next == Phase.ISOLATED && phase != next) {
             LOG.warn(
@@ -252,10 +262,8 @@ public final class Recovery {
         phase = next;
     }
 
-    private void track(Active now) {
-        Set<String> pools = now.pools().stream().map(Pool::name).collect(Collectors.toCollection(LinkedHashSet::new));
-        String reason = AddressTracking.reason(
-                now.config().ha(), pools, restarts.lacking(), decisions.peers().current());
+    private void track(Active now, long nowNanos) {
+        String reason = tracking.reason(now.config().ha(), now.pools(), nowNanos);
         if (reason != null && yielding == null) {
             LOG.warn("this node gives up the virtual addresses: {}", reason);
         } else if (reason == null && yielding != null) {
@@ -287,6 +295,7 @@ public final class Recovery {
                         state,
                         AddressTracking.hash(ha),
                         served,
+                        tracking.confirm(now.config().ha(), now.pools()),
                         shared,
                         decisions.trafficHolds().review()));
     }

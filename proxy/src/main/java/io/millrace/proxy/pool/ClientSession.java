@@ -159,7 +159,7 @@ public final class ClientSession extends Deadline {
      * has moved it first, or if this node was cut off meanwhile: the client may have gone on through another node.
      */
     public void accepted(Endpoint endpoint) {
-        if (!moving || worker.cutOffSince(begunNanos)) {
+        if (!moving || pool.cutOffSince(worker, begunNanos)) {
             return;
         }
         moving = false;
@@ -175,7 +175,7 @@ public final class ClientSession extends Deadline {
 
     private Endpoint bind(Endpoint picked, long nowNanos) {
         long name = name(picked);
-        if (name == bound || (bound != NONE && worker.cutOffSince(begunNanos))) {
+        if (name == bound || (bound != NONE && pool.cutOffSince(worker, begunNanos))) {
             return picked;
         }
         given();
@@ -279,7 +279,7 @@ public final class ClientSession extends Deadline {
     @Override
     protected void onDeadline() {
         prolong();
-        if (moving && proposal != NONE && !worker.cutOffSince(begunNanos)) {
+        if (moving && proposal != NONE && !pool.cutOffSince(worker, begunNanos)) {
             seat.propose(kind, key, proposal, NONE, worker.nowNanos());
             renewLater();
         }

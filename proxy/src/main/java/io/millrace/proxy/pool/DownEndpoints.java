@@ -54,7 +54,7 @@ public final class DownEndpoints {
     }
 
     /** Asks for early probes, because traffic waits for these endpoints. */
-    void requestProbes(long nowNanos) {
+    public void requestProbes(long nowNanos) {
         Latest current = latest;
         long before = lastRequestNanos.get();
         if (current != null

@@ -49,7 +49,8 @@ public final class Pool {
     private final boolean mayShare;
     private final DownEndpoints downEndpoints = new DownEndpoints();
     private volatile Lanes lanes;
-    private volatile int restarts;
+    private volatile int retryEpoch;
+    private volatile boolean unreachable;
     private volatile ReplacedPools replaced = ReplacedPools.NONE;
 
     /**
@@ -263,16 +264,26 @@ public final class Pool {
     }
 
     /**
-     * How often its health was checked anew after a loss of the network. When this changes, the endpoints that failed a client
-     * deserve another try, before any backup. Threading: any.
+     * A number that changes when the failures of connects until now were due to this node's network. The endpoints that failed a
+     * client then deserve another try, before any other. Threading: any.
      */
-    public int restarts() {
-        return restarts;
+    public int retryEpoch() {
+        return retryEpoch;
     }
 
     /** Threading: one thread at a time. */
-    public void countRestart() {
-        restarts = restarts + 1;
+    public void nextRetryEpoch() {
+        retryEpoch = retryEpoch + 1;
+    }
+
+    /** Sets whether this node may have lost its way to all of the pool's endpoints. Threading: any. */
+    public void unreachable(boolean now) {
+        unreachable = now;
+    }
+
+    /** Whether the node's own network may be why a client that arrived at {@code arrivedNanos} fails to connect. */
+    public boolean cutOffSince(Worker worker, long arrivedNanos) {
+        return unreachable || worker.cutOffSince(arrivedNanos);
     }
 
     public DownEndpoints downEndpoints() {

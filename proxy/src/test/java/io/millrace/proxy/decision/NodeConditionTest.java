@@ -27,11 +27,12 @@ final class NodeConditionTest {
             State.YIELDING,
             7,
             Set.of(1L),
+            Set.of(1L),
             Map.of(2L, List.of(new FailbackProgress(1, 3_000, Phase.RAMP, TimeUnit.SECONDS.toNanos(5)))),
             Map.of(3L, new PolicyHold(true, Duration.ofSeconds(9)), 4L, new PolicyHold(false, null)));
 
     private static final String VERSION_1 = "0102" + "0000000000000007"
-            + "0001" + "0000000000000001"
+            + "0001" + "000000000000000101"
             + "0001" + "0000000000000002" + "010bb80300000005"
             + "0002" + "0000000000000003" + "0100000009" + "0000000000000004" + "00ffffffff";
 
@@ -74,6 +75,7 @@ final class NodeConditionTest {
                 State.READY,
                 0,
                 Set.copyOf(ids),
+                Set.of(),
                 ids.stream()
                         .collect(Collectors.toMap(
                                 id -> id, id -> SAMPLE.failbacks().get(2L))),

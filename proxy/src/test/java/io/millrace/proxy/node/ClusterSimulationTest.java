@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -50,13 +51,18 @@ final class ClusterSimulationTest {
     }
 
     private void start(long seed, int size, String track) {
+        start(seed, size, track, UnaryOperator.identity());
+    }
+
+    private void start(long seed, int size, String track, UnaryOperator<String> edit) {
         String databases = DATABASES.stream()
                 .map(pool -> twoZones(pool, leader(pool), standby(pool), "failback: manual"))
                 .collect(Collectors.joining());
         site = new SimulatedSite(
                 seed,
                 size,
-                """
+                edit.apply(
+                        """
                 ha: { addresses: [ 192.0.2.10 ]%s }
                 listeners:
                   - { name: web, bind: ":80", protocol: tcp, pool: web }
@@ -68,7 +74,7 @@ final class ClusterSimulationTest {
                     health-check: { type: tcp }
                     affinity: { table: { on: source, size: 1000 } }
                     endpoints: [ "10.3.0.1:80", "10.3.0.2:80", "10.3.0.3:80" ]
-                """.formatted(track) + databases + twoZones("auto", "10.4.0.1", "10.4.0.2", "hold-down: 10s"));
+                """.formatted(track) + databases + twoZones("auto", "10.4.0.1", "10.4.0.2", "hold-down: 10s")));
     }
 
     private static String twoZones(String pool, String primary, String backup, String failback) {
@@ -255,6 +261,84 @@ final class ClusterSimulationTest {
         awaitAgreement();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {3_600, 9_000})
+    void slowChecksAndASidecarMakeNoDifferenceToALossOfTheBackends(long millis) {
+        start(
+                millis,
+                2,
+                "",
+                file -> file.replace("type: tcp }", "type: tcp, interval: 5s, timeout: 3s }")
+                                .replace("tcp, pool: web", "http, pool: web")
+                        + "  - { name: sidecar, endpoints: [ \"127.0.0.1:4180\" ] }\n");
+        startClients();
+        site.withoutBackends.add(0);
+        site.pass(millis);
+        site.heal();
+        site.pass(12_000);
+        awaitAgreement();
+    }
+
+    @Test
+    void theLastNodeStaysReadyWhenMostMachinesDieWithItsPeer() {
+        String pools = IntStream.range(0, 40)
+                .mapToObj(pool -> "  - { name: p%1$d, endpoints: [ \"10.5.0.%1$d:80\" ] }\n".formatted(pool))
+                .collect(Collectors.joining());
+        site = new SimulatedSite(
+                1, 2, "listeners: [ { name: l, bind: \":80\", protocol: tcp, pool: p0 } ]\npools:\n" + pools);
+        site.kill(1);
+        IntStream.range(1, 40).forEach(pool -> site.failed.put("10.5.0." + pool, Failure.SILENT));
+        site.every(
+                20,
+                () -> site.check(
+                        site.node(0).ready() && site.node(0).pool("p0").canServe(), () -> "lb-0 does not serve"));
+
+        site.pass(10_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void backendsThatFailAndRecoverForAllNodesMoveNoAddress(long seed) {
+        start(seed, 2, ", track: [ web ]");
+        site.every(30, () -> throughAddress("web", 1, backend -> {}));
+        site.every(
+                20,
+                () -> site.check(
+                        site.nodes().stream().allMatch(SimulatedBalancer::ready), () -> "a node is not ready"));
+        IntStream.rangeClosed(1, 3)
+                .forEach(host -> site.failed.put("10.3.0." + host, seed == 1 ? Failure.SILENT : Failure.REFUSES));
+        site.pass(30_000);
+        site.failed.clear();
+
+        site.await(
+                "all serve",
+                15_000,
+                () -> site.nodes().stream().allMatch(node -> node.pool("web").canServe()));
+    }
+
+    @Test
+    void aNodeThatTracksNothingStaysReadyWithoutAnyNetwork() {
+        start(1, 2, ", track: []");
+        startClients();
+        site.every(50, () -> site.check(site.node(0).ready(), () -> "lb-0 is not ready"));
+        cutOff("is detached", site.detached, 0, 10_000);
+        site.pass(5_000);
+        awaitAgreement();
+    }
+
+    @Test
+    void aFlowThatGetsNoReplyUsesAHold() {
+        start(1, 2, "", file -> file.replace("tcp, pool: db-0", "udp, pool: db-0"));
+        site.cutPaths.add(Map.entry(0, leader("db-0")));
+        site.await("lb-0 fails over", 5_000, () -> site.node(0).tier("db-0") == 1);
+        site.pass(1_000);
+        assertThat(site.node(1).tier("db-0")).isZero();
+
+        assertThat(site.node(0).pool("db-0").pickOrNull(site.node(0).worker, null))
+                .isNotNull();
+        site.await("lb-1 is held", 1_000, () -> site.node(1).tier("db-0") == 1);
+    }
+
     @Test
     void anIsolatedNodeIsNotReadyUntilItHasTheHoldsOfTheOthers() {
         start(1, 3, "");
@@ -298,7 +382,7 @@ final class ClusterSimulationTest {
         site.pass(20_000);
         site.heal();
 
-        awaitService(13_000);
+        awaitService(8_000);
     }
 
     @Test

@@ -27,7 +27,7 @@ final class SimulatedConnection {
     private final long arrivedMillis;
     private final long arrivedNanos;
     private final List<Endpoint> tried = new ArrayList<>();
-    private int poolRestarts;
+    private int retryEpoch;
 
     /** {@code onServed} gets the address of the backend that accepts the client, if one does. */
     static void open(SimulatedSite site, SimulatedBalancer node, String pool, long client, Consumer<String> onServed) {
@@ -56,8 +56,8 @@ final class SimulatedConnection {
         if (site.nowMillis - arrivedMillis > PATIENCE_MILLIS || !site.nodes().contains(node)) {
             return;
         }
-        if (poolRestarts != pool.restarts()) {
-            poolRestarts = pool.restarts();
+        if (retryEpoch != pool.retryEpoch()) {
+            retryEpoch = pool.retryEpoch();
             tried.clear();
         }
         long nowNanos = node.worker.nowNanos();
@@ -84,7 +84,8 @@ final class SimulatedConnection {
                 ProbeResult again = site.connect(node.index, address);
                 if (again == null) {
                     site.after(
-                            CONNECT_MILLIS / 2, () -> fail(endpoint, passage, node.worker.cutOffSince(arrivedNanos)));
+                            CONNECT_MILLIS / 2,
+                            () -> fail(endpoint, passage, pool.cutOffSince(node.worker, arrivedNanos)));
                 } else {
                     end(endpoint, passage, again);
                 }

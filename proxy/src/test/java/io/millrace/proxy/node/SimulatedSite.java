@@ -149,7 +149,8 @@ final class SimulatedSite implements AutoCloseable {
     /** What a connect from a node to an address comes to; null if nothing comes back. */
     @Nullable
     ProbeResult connect(int node, String address) {
-        boolean reaches = address.equals(address(node))
+        boolean reaches = address.startsWith("127.")
+                || address.equals(address(node))
                 || !(detached.contains(node)
                         || withoutBackends.contains(node)
                         || cutPaths.contains(Map.entry(node, address))
