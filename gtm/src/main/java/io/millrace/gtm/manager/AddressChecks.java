@@ -17,6 +17,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -61,7 +62,7 @@ final class AddressChecks implements Checker.Listener {
 
     /** Checks these pools from now on. An address keeps its result, even if its check changes. */
     void apply(List<AddressPool> pools) {
-        Map<Check, List<AddressId>> nextUsers = new HashMap<>();
+        Map<Check, List<AddressId>> nextUsers = new LinkedHashMap<>();
         for (AddressPool pool : pools) {
             for (PoolAddress address : pool.addresses()) {
                 if (address.check() != null) {
@@ -71,7 +72,7 @@ final class AddressChecks implements Checker.Listener {
                 }
             }
         }
-        Map<Check, Health> wanted = new HashMap<>();
+        Map<Check, Health> wanted = new LinkedHashMap<>();
         Map<AddressId, AddressHealth> nextResults = new HashMap<>();
         nextUsers.forEach((check, ids) -> {
             // A running check keeps its verdict, which then also holds for addresses that join it.

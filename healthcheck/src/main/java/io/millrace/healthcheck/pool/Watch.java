@@ -263,7 +263,7 @@ final class Watch {
     }
 
     private void index() {
-        byCheck = new HashMap<>();
+        byCheck = new LinkedHashMap<>();
         byTraffic = new IdentityHashMap<>();
         all = new ArrayList<>();
         nextLookedAt = 0;

@@ -90,7 +90,8 @@ final class Findings {
                 Tone.HAND,
                 "pool " + hold.path("pool").asText() + ": tier "
                         + hold.path("tier").asInt() + " is held until a failback, since "
-                        + Words.instant(hold.path("at")) + where(hold));
+                        + Words.instant(hold.path("at")) + where(hold)
+                        + (hold.path("unused").asBoolean() ? " (no client has used the backup yet)" : ""));
     }
 
     static String where(JsonNode decision) {

@@ -46,7 +46,7 @@ final class CrossChecks {
         LinkRules.check(root, reading);
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
-        HaSpec.check(root, poolNames, reading);
+        HaSpec.check(root, poolNames, namesOf(pools, pool -> !pool.says(PoolSpec.HEALTH_CHECK)), reading);
         DemandReportSpec.check(root, poolNames, reading);
         ClusterSpec.check(root.of(ConfigSpec.CLUSTER), reading);
         BandwidthGroupSpec.check(root, listeners, reading);

@@ -157,14 +157,19 @@ final class HaSpec {
     }
 
     /** Checks the rules between the keys, and that {@code /ready} can be reached. */
-    static void check(Values root, List<Located<String>> poolNames, Reading reading) {
+    static void check(Values root, List<Located<String>> poolNames, Set<String> unchecked, Reading reading) {
         Values ha = root.of(ConfigSpec.HA);
         if (ha == null) {
             return;
         }
         List<Located<VirtualAddress>> addresses = CrossChecks.present(ha.items(ADDRESSES));
         CrossChecks.refuseRepeated("address", addresses, each -> IpLiteral.text(each.ip()), reading);
-        checkTrack(CrossChecks.present(ha.items(TRACK)), values(poolNames), root.says(ConfigSpec.CLUSTER), reading);
+        checkTrack(
+                CrossChecks.present(ha.items(TRACK)),
+                values(poolNames),
+                unchecked,
+                root.says(ConfigSpec.CLUSTER),
+                reading);
         if (ha.of(VRRP) != null) {
             checkVrrp(ha.of(VRRP), addresses, reading);
         }
@@ -176,7 +181,8 @@ final class HaSpec {
         }
     }
 
-    private static void checkTrack(List<Located<String>> track, List<String> pools, boolean cluster, Reading reading) {
+    private static void checkTrack(
+            List<Located<String>> track, List<String> pools, Set<String> unchecked, boolean cluster, Reading reading) {
         CrossChecks.refuseRepeated("pool", track, pool -> pool, reading);
         track.stream().filter(pool -> !pools.contains(pool.value())).forEach(pool -> {
             if (pool.value().matches("off|none|false|no")) {
@@ -185,6 +191,11 @@ final class HaSpec {
                 reading.refuse(pool.spot(), Refused.unknown("pool", pools), pool.value());
             }
         });
+        track.stream()
+                .filter(pool -> unchecked.contains(pool.value()))
+                .forEach(pool -> reading.warn(
+                        pool.spot(),
+                        "pool " + pool.value() + " has no health-check, so a loss of its endpoints may go unnoticed"));
         if (!track.isEmpty() && !cluster) {
             reading.refuse(
                     track.get(0).spot(), "track compares this node with its peers (expected: a cluster section)");

@@ -38,8 +38,8 @@ public record Decision(SharedRecord record, OverrideScope scope) {
         return Objects.requireNonNullElse(record.value(), "");
     }
 
-    /** Whether it was written with {@link Decisions#unused}. */
-    boolean unused() {
+    /** Whether it is a failback hold whose backup has had no client yet. */
+    public boolean unused() {
         return !shared() && record.author().reason().endsWith(UNUSED);
     }
 

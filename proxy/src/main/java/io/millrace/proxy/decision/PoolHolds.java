@@ -119,6 +119,7 @@ public final class PoolHolds {
         } else if (!decisions.inCluster()
                 || hold.ended()
                 || overrides.closesLocally(hold.pool())
+                || followsSharedOverride(hold)
                 || backupIsUsed(hold)
                 || (known != null && !known.shared() && !known.unused())) {
             record(hold, known);
@@ -145,6 +146,17 @@ public final class PoolHolds {
         return hold.ended()
                 ? Edit.clear(key)
                 : Edit.set(key, hold.parts() + " " + String.join(" ", hold.servers()), null);
+    }
+
+    /** Whether an operator has taken the tier out on all nodes, and this node has seen none of its endpoints fail. */
+    private boolean followsSharedOverride(FailbackHold hold) {
+        return overrides.closes(hold.pool(), OverrideScope.CLUSTER)
+                && pools.stream()
+                        .filter(pool -> pool.name().equals(hold.pool()))
+                        .flatMap(pool ->
+                                pool.endpoints().stream().filter(endpoint -> pool.tierOf(endpoint) == hold.tier()))
+                        .noneMatch(endpoint ->
+                                endpoint.outage().down() || endpoint.passOver().passedOver(decisions.nowNanos()));
     }
 
     private boolean backupIsUsed(FailbackHold hold) {

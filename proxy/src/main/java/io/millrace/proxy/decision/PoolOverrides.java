@@ -101,8 +101,12 @@ public final class PoolOverrides {
 
     /** Whether this node alone takes an endpoint or a zone of this pool out of service. */
     boolean closesLocally(String pool) {
+        return closes(pool, OverrideScope.NODE);
+    }
+
+    boolean closes(String pool, OverrideScope scope) {
         return applied.stream()
-                .filter(active -> !active.decision().shared())
+                .filter(active -> active.decision().scope() == scope)
                 .map(Active::override)
                 .filter(override -> closes(override) || Integer.valueOf(0).equals(override.weight()))
                 .anyMatch(override -> override.scope().pool() == null

@@ -265,7 +265,7 @@ public final class Recovery {
     private void track(Active now, long nowNanos) {
         String reason = tracking.reason(now.config().ha(), now.pools(), nowNanos);
         if (reason != null && yielding == null) {
-            LOG.warn("this node gives up the virtual addresses: {}", reason);
+            LOG.warn("this node is not ready, so that a peer serves the virtual addresses: {}", reason);
         } else if (reason == null && yielding != null) {
             LOG.info("this node no longer yields the virtual addresses to a peer");
         }

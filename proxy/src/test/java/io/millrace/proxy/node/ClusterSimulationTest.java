@@ -155,7 +155,11 @@ final class ClusterSimulationTest {
     @ParameterizedTest
     @MethodSource("fewSeeds")
     void noReturnDoesHarm(long seed) {
-        start(seed, 2 + (int) (seed % 3), "");
+        start(
+                seed,
+                2 + (int) (seed % 3),
+                "",
+                file -> seed % 4 < 2 ? file : file.replace("tcp, pool: web", "http, pool: web"));
         site.ecmp = seed % 2 == 0;
         startClients();
         for (int episode = 0; episode < 6; episode++) {
@@ -247,6 +251,8 @@ final class ClusterSimulationTest {
         site.node(site.random.nextInt(site.size)).failBack(pool);
         failingBack.add(pool);
         site.await("all nodes fail back", 1_000, () -> site.nodes().stream().allMatch(node -> node.tier(pool) == 0));
+        // The first connect to an endpoint that refused is a trial, during which other clients still go to the standby.
+        site.pass(500);
         failingBack.remove(pool);
         held.remove(pool);
     }

@@ -21,7 +21,11 @@ public record HoldReport(
         @JsonPropertyDescription("The node that saw the failover")
         String node,
 
-        Instant at) {
+        Instant at,
+
+        @JsonPropertyDescription(
+                "Whether no client has used the backup yet; a node of a cluster may then end the hold by itself")
+        boolean unused) {
 
     static HoldReport of(PoolHolds.Active active) {
         return new HoldReport(
@@ -30,6 +34,7 @@ public record HoldReport(
                 100.0 * active.hold().parts() / Selection.WHOLE,
                 active.decision().scope(),
                 active.decision().node(),
-                active.decision().origin().at());
+                active.decision().origin().at(),
+                active.decision().unused());
     }
 }
