@@ -32,7 +32,8 @@ final class ProgramLab implements AutoCloseable {
     private static final String CONFIGURATION = """
             node: { name: n%1$d, workers: 1 }
             admin: { bind: 127.0.0.1:9901 }
-            listeners: [ { name: web, bind: "%2$s:8080", protocol: http, pool: shop } ]
+            # The clients do not reconnect, and a step can take minutes on a busy machine.
+            listeners: [ { name: web, bind: "%2$s:8080", protocol: http, pool: shop, timeouts: { client-idle: 1h } } ]
             pools:
               - name: shop
                 balance: round-robin
