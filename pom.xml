@@ -88,7 +88,7 @@
     <!-- Each TLS key passes through a key store in memory, whose password hashing would dominate the TLS tests. -->
     <jvm.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.keys>
     <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
-    <test.releaseTags>soak | conformance | packages | benchmarks</test.releaseTags>
+    <test.releaseTags>soak | recovery | conformance | packages | benchmarks</test.releaseTags>
     <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
     <!-- The directory of the Java packages whose tests run. -->
@@ -528,6 +528,16 @@
         <test.forks>1</test.forks>
         <test.proxyForks>1</test.proxyForks>
         <jvm.short></jvm.short>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Clusters of real nodes whose failure detectors need the whole machine. -->
+      <id>recovery</id>
+      <properties>
+        <test.scope>recovery</test.scope>
+        <test.phase>integration-test</test.phase>
+        <test.forks>1</test.forks>
+        <test.proxyForks>1</test.proxyForks>
       </properties>
     </profile>
     <profile>

@@ -129,7 +129,16 @@ final class Lan implements AutoCloseable {
         rule("iifname " + names(IntStream.of(from)) + " oifname " + names(IntStream.of(to)));
     }
 
-    /** All packets pass. */
+    /** Takes a host's port out of the switch. The host's own interface stays up, so it only notices silence. */
+    void detach(int host) {
+        onSwitch("ip", "link", "set", "host" + host, "nomaster");
+    }
+
+    void attach(int host) {
+        onSwitch("ip", "link", "set", "host" + host, "master", "bridge");
+    }
+
+    /** All packets pass between the attached hosts. */
     void mend() {
         onSwitch("nft", "flush chain bridge lan pass");
     }

@@ -41,21 +41,7 @@ final class EcmpIT {
 
     @Test
     void theRouterFollowsReadinessAndEveryClientKeepsItsBackend() throws IOException {
-        assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
-        site = new VirtualAddressSite(ADDRESS, host -> HA);
-        startRouter();
-        for (int host : NODES) {
-            site.shell(host, "ip address add " + ADDRESS + "/32 dev lo");
-            startBird(host, site.generate("bird", host));
-            site.start(
-                    host,
-                    "watch",
-                    VirtualAddressSite.millrace("ha", "watch", site.config(host), "--bird-socket", socket(host)));
-        }
-        awaitBfd();
-        assertThat(nextHops()).as("routes while no node runs").isEmpty();
-        NODES.forEach(site::startNode);
-        awaitAllActive("ECMP start", LONG_SILENCE);
+        start(0);
 
         site.node(2).freeze();
         awaitWithdrawal("ECMP node frozen", 2, LONG_SILENCE);
@@ -70,6 +56,34 @@ final class EcmpIT {
         awaitAllActive("ECMP node 1 is back", SHORT_SILENCE);
 
         NODES.forEach(this::restart);
+    }
+
+    @Test
+    @Tag("recovery")
+    void aNodeThatIsDetachedAndReturnsMovesNoPoolOrSession() throws IOException {
+        start(12);
+        for (int seconds : List.of(20, 2, 3, 5)) {
+            site.awaitReturn(1, site.detachFor(1, Duration.ofSeconds(seconds), () -> awaitWithdrawn(1)));
+            awaitAllActive("ECMP node detached for " + seconds + " s", SHORT_SILENCE);
+            site.databases().awaitNoHold();
+        }
+        site.awaitAllServed("ECMP end", System.nanoTime(), SHORT_SILENCE);
+    }
+
+    private void start(int databases) throws IOException {
+        assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
+        site = new VirtualAddressSite(ADDRESS, databases, host -> HA);
+        startRouter();
+        for (int host : NODES) {
+            site.shell(host, "ip address add " + ADDRESS + "/32 dev lo");
+            startBird(host, site.generate("bird", host));
+            site.start(
+                    host, "watch", LabSite.millrace("ha", "watch", site.config(host), "--bird-socket", socket(host)));
+        }
+        awaitBfd();
+        assertThat(nextHops()).as("routes while no node runs").isEmpty();
+        NODES.forEach(site::startNode);
+        awaitAllActive("ECMP start", LONG_SILENCE);
     }
 
     private void startRouter() throws IOException {
@@ -115,8 +129,12 @@ final class EcmpIT {
     }
 
     private void awaitWithdrawal(String step, int failed, Duration silence) {
-        site.await("node " + failed + " is withdrawn", () -> !nextHops().contains(failed));
+        awaitWithdrawn(failed);
         site.awaitAllServed(step, System.nanoTime(), silence);
+    }
+
+    private void awaitWithdrawn(int host) {
+        site.await("node " + host + " is withdrawn", () -> !nextHops().contains(host));
     }
 
     private void restart(int host) {

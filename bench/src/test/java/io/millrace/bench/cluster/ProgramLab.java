@@ -85,18 +85,25 @@ final class ProgramLab implements AutoCloseable {
         Files.writeString(
                 file, edit.apply(CONFIGURATION.formatted(host, address(host), backends, address(seed), clusterKey)));
         Files.deleteIfExists(cluster.file(name + ".log"));
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >&2", "sh", java));
-        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", classPath));
-        command.addAll(
-                List.of("--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.io=ALL-UNNAMED"));
-        command.addAll(
-                List.of("-Dmillrace.rehearsal.exchanges=0", "io.millrace.proxy.cli.Main", "run", file.toString()));
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >&2", "sh"));
+        command.addAll(runCommand(classPath, file));
         nodes.put(host, cluster.run(host, name, command));
         cluster.awaitLine(name, "listener web");
         await(() -> admin(host, "/ready").contains("true"), () -> log(host));
         // These requests may fail: the clients still hold connections to an earlier process.
         askAgain(Math.min(sessions, 20), host);
+    }
+
+    /** The command line of a node with the given code. */
+    static List<String> runCommand(String classPath, Path file) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(List.of(java));
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", classPath));
+        command.addAll(
+                List.of("--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.io=ALL-UNNAMED"));
+        command.addAll(
+                List.of("-Dmillrace.rehearsal.exchanges=0", "io.millrace.proxy.cli.Main", "run", file.toString()));
+        return command;
     }
 
     /** Stops a node gracefully. */
