@@ -252,7 +252,7 @@ final class ClusterSimulationTest {
         failingBack.add(pool);
         site.await("all nodes fail back", 1_000, () -> site.nodes().stream().allMatch(node -> node.tier(pool) == 0));
         // The first connect to an endpoint that refused is a trial, during which other clients still go to the standby.
-        site.pass(500);
+        site.nodes().forEach(node -> connect(node.index, pool, 0));
         failingBack.remove(pool);
         held.remove(pool);
     }
