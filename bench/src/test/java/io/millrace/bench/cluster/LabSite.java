@@ -177,7 +177,7 @@ class LabSite implements AutoCloseable {
 
     private String curl(int host, String path, String... options) {
         List<String> command =
-                new ArrayList<>(List.of("sh", "-c", "curl -s --noproxy '*' -m 5 \"$@\" || true", "sh", ADMIN + path));
+                new ArrayList<>(List.of("sh", "-c", "curl -s --noproxy '*' -m 30 \"$@\" || true", "sh", ADMIN + path));
         command.addAll(List.of(options));
         return output(host, command);
     }
