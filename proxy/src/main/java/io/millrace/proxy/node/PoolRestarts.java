@@ -114,10 +114,6 @@ final class PoolRestarts {
         for (Pool pool : pools) {
             String name = pool.name();
             boolean silent = silence.silent() && !hasLocalEndpoint(pool);
-            pool.unreachable(silent);
-            if (silent) {
-                pool.nextRetryEpoch();
-            }
             boolean unreachable = silent && isChecked(pool);
             if (silence.silent()) {
                 localClients.computeIfAbsent(name, first -> localClients(pool));
@@ -130,8 +126,14 @@ final class PoolRestarts {
             } else if (!pool.awaitsChecks() && !paused.contains(name)) {
                 lacking.remove(name);
             }
-            if (lacking.contains(name) && (unreachable || !peersServing(name).isEmpty())) {
+            boolean servedElsewhere =
+                    lacking.contains(name) && !peersServing(name).isEmpty();
+            if (servedElsewhere || (lacking.contains(name) && unreachable)) {
                 onRecovery.add(name);
+            }
+            pool.unreachable(silent || servedElsewhere, nowNanos);
+            if (silent || servedElsewhere) {
+                pool.nextRetryEpoch();
             }
         }
         health.pause(paused, onRecovery).forEach(name -> dueNanos.putIfAbsent(name, nowNanos + SETTLE_NANOS));

@@ -51,6 +51,9 @@ public final class Pool {
     private volatile Lanes lanes;
     private volatile int retryEpoch;
     private volatile boolean unreachable;
+    /** When it last stopped being unreachable; null if it never was. */
+    private volatile Long reachableSinceNanos;
+
     private volatile ReplacedPools replaced = ReplacedPools.NONE;
 
     /**
@@ -276,14 +279,21 @@ public final class Pool {
         retryEpoch = retryEpoch + 1;
     }
 
-    /** Sets whether this node may have lost its way to all of the pool's endpoints. Threading: any. */
-    public void unreachable(boolean now) {
+    /** Sets whether this node may have lost its way to all of the pool's endpoints. Threading: one thread at a time. */
+    public void unreachable(boolean now, long nowNanos) {
+        if (unreachable && !now) {
+            reachableSinceNanos = nowNanos;
+        }
         unreachable = now;
     }
 
     /** Whether the node's own network may be why a client that arrived at {@code arrivedNanos} fails to connect. */
     public boolean cutOffSince(Worker worker, long arrivedNanos) {
-        return unreachable || worker.cutOffSince(arrivedNanos);
+        if (unreachable || worker.cutOffSince(arrivedNanos)) {
+            return true;
+        }
+        Long sinceNanos = reachableSinceNanos;
+        return sinceNanos != null && arrivedNanos - sinceNanos < 0;
     }
 
     public DownEndpoints downEndpoints() {

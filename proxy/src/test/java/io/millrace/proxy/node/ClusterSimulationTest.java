@@ -118,7 +118,12 @@ final class ClusterSimulationTest {
     private void throughAddress(String pool, int client, Consumer<String> onServed) {
         SimulatedBalancer holder = site.holder();
         if (holder != null) {
-            SimulatedConnection.open(site, holder, pool, client, onServed);
+            // A database may act on a request whose client is gone. For a sticky client, only responses count.
+            SimulatedConnection.open(site, holder, pool, client, backend -> {
+                if (DATABASES.contains(pool) || site.hasAddress(holder.index)) {
+                    onServed.accept(backend);
+                }
+            });
         }
     }
 
@@ -400,6 +405,19 @@ final class ClusterSimulationTest {
         site.await("the address moves", 7_000, () -> site.holder() != null && site.holder().index != 0);
         site.pass(10_000);
         site.heal();
+        awaitAgreement();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000, 2_000})
+    void requestsThatAreLeftOnAHolderWithoutOnePoolMoveNoSession(long millis) {
+        start(millis, 2, ", track: [ web ]", file -> file.replace("tcp, pool: web", "http, pool: web"));
+        startClients();
+        IntStream.rangeClosed(1, 3).forEach(host -> site.cutPaths.add(Map.entry(0, "10.3.0." + host)));
+        site.await("the address moves", 7_000, () -> site.holder() != null && site.holder().index != 0);
+        site.pass(millis);
+        site.heal();
+        site.pass(10_000);
         awaitAgreement();
     }
 

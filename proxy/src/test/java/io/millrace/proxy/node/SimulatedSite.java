@@ -170,6 +170,11 @@ final class SimulatedSite implements AutoCloseable {
         return reachable.isEmpty() ? null : nodes.get(reachable.get(random.nextInt(reachable.size())));
     }
 
+    /** Whether a node's responses reach the clients of the virtual address. */
+    boolean hasAddress(int node) {
+        return (ecmp ? announced : masters).contains(node);
+    }
+
     private void moveAddress() {
         for (int index = 0; index < size; index++) {
             if ((nowMillis + 130L * index) % (ecmp ? 250 : 1_000) == 0) {
