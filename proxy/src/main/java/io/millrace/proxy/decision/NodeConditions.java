@@ -2,7 +2,9 @@ package io.millrace.proxy.decision;
 
 import io.millrace.sessionsync.shared.NodeReports;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,14 +22,20 @@ public final class NodeConditions {
     /** A peer that has sent no condition within this time runs an older release. */
     private static final long OLDER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private final Decisions decisions;
     private final NodeReports reports;
     private final PeerPresence presence;
     private final AtomicBoolean queued = new AtomicBoolean();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /** Since when each present peer has had no condition. One that restarts has none for a moment. */
+    private final Map<String, Long> withoutConditionNanos = new HashMap<>();
+
     private volatile NodeCondition own = NodeCondition.STARTING;
     private volatile SortedMap<String, NodeCondition> current = new TreeMap<>();
 
     public NodeConditions(Decisions decisions) {
+        this.decisions = decisions;
         this.reports = decisions.shared().reports();
         this.presence = new PeerPresence(decisions);
         decisions.onReports(topic -> {
@@ -66,7 +74,8 @@ public final class NodeConditions {
      * would have shared the hold at once.
      */
     boolean anyContradicts(Predicate<NodeCondition> lacksHold) {
-        return !current.keySet().containsAll(presence.presentFor(OLDER_AFTER_NANOS))
+        return withoutConditionNanos.values().stream()
+                        .anyMatch(since -> decisions.nowNanos() - since >= OLDER_AFTER_NANOS)
                 || current.values().stream().anyMatch(peer -> peer.settled() && lacksHold.test(peer));
     }
 
@@ -79,6 +88,9 @@ public final class NodeConditions {
                 next.put(node, report);
             }
         });
+        withoutConditionNanos.keySet().retainAll(presence.present());
+        presence.present().forEach(node -> withoutConditionNanos.putIfAbsent(node, decisions.nowNanos()));
+        withoutConditionNanos.keySet().removeAll(next.keySet());
         current = Collections.unmodifiableSortedMap(next);
         listeners.forEach(Runnable::run);
     }

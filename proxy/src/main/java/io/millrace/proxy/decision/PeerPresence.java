@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -45,17 +44,15 @@ final class PeerPresence {
 
     /** The peers that were missing until a moment ago. What they concluded meanwhile may still stand. */
     Set<String> returned() {
-        return peers(stay -> stay.returned() && decisions.nowNanos() - stay.sinceNanos() < RETURN_NANOS);
-    }
-
-    Set<String> presentFor(long nanos) {
-        return peers(stay -> decisions.nowNanos() - stay.sinceNanos() >= nanos);
-    }
-
-    private Set<String> peers(Predicate<Stay> wanted) {
-        return present.keySet().stream()
-                .filter(node -> wanted.test(present.get(node)))
+        return present.entrySet().stream()
+                .filter(peer -> peer.getValue().returned()
+                        && decisions.nowNanos() - peer.getValue().sinceNanos() < RETURN_NANOS)
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
+    }
+
+    Set<String> present() {
+        return present.keySet();
     }
 
     /** Whether this node decides with all its peers, and has any. */

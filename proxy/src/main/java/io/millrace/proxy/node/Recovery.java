@@ -215,16 +215,15 @@ public final class Recovery {
                 && (now.pools().stream().noneMatch(Pool::awaitsChecks) || nowNanos - phaseNanos >= readyWithinNanos)) {
             enter(Phase.CONNECTED);
         }
-        Map<String, List<FailbackProgress>> failbacks = health.failbacks();
         Set<String> contradicted =
-                decisions.holds().review(now.pools(), now.config().udpPools(), failbacks);
+                decisions.holds().review(now.pools(), now.config().udpPools(), health.failbacks());
         if (phase == Phase.CONNECTED) {
             restarts.restart(now.pools().stream()
                     .filter(pool -> contradicted.contains(pool.name()))
                     .toList());
         }
         track(now, nowNanos);
-        report(now, failbacks);
+        report(now);
     }
 
     private boolean hasLocalEndpoint(Active now) {
@@ -272,7 +271,7 @@ public final class Recovery {
         yielding = reason;
     }
 
-    private void report(Active now, Map<String, List<FailbackProgress>> failbacks) {
+    private void report(Active now) {
         hasServed |= serving.getAsBoolean();
         State state;
         if (!hasServed || phase != Phase.CONNECTED) {
@@ -286,8 +285,12 @@ public final class Recovery {
                 .filter(pool -> pool.hasEndpoint() && !restarts.lacking().contains(pool.name()))
                 .map(pool -> NodeCondition.id(pool.name()))
                 .collect(Collectors.toSet());
+        // Read after the served pools: a pool that has just begun to serve must not be reported without its holds.
         Map<Long, List<FailbackProgress>> shared = new HashMap<>();
-        decisions.holds().forPeers(failbacks).forEach((pool, tiers) -> shared.put(NodeCondition.id(pool), tiers));
+        decisions
+                .holds()
+                .forPeers(health.failbacks())
+                .forEach((pool, tiers) -> shared.put(NodeCondition.id(pool), tiers));
         HaConfig ha = now.config().ha();
         decisions
                 .peers()

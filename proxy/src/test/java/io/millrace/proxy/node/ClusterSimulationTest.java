@@ -455,8 +455,9 @@ final class ClusterSimulationTest {
         awaitAgreement();
     }
 
-    @Test
-    void aHoldOfAnIdlePoolThatAllNodesHaveSurvivesARollingRestart() {
+    @ParameterizedTest
+    @ValueSource(longs = {100, 2_000})
+    void aHoldOfAnIdlePoolThatAllNodesHaveSurvivesARollingRestart(long downMillis) {
         start(1, 2, "");
         site.failed.put(leader("db-0"), Failure.REFUSES);
         site.pass(4_000);
@@ -464,7 +465,7 @@ final class ClusterSimulationTest {
         site.pass(4_000);
         for (int node = 0; node < site.size; node++) {
             site.kill(node);
-            site.pass(2_000);
+            site.pass(downMillis);
             site.start(node);
             site.pass(4_000);
         }
