@@ -1,11 +1,11 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.balance.Candidates;
-import io.millrace.proxy.balance.HashMembers;
-import io.millrace.proxy.balance.MaglevTable;
-import io.millrace.proxy.balance.SmoothShares;
-import io.millrace.proxy.balance.SmoothWeightedRoundRobin;
-import io.millrace.proxy.balance.WeightGroups;
+import io.millrace.proxy.backend.balance.Candidates;
+import io.millrace.proxy.backend.balance.HashMembers;
+import io.millrace.proxy.backend.balance.MaglevTable;
+import io.millrace.proxy.backend.balance.SmoothShares;
+import io.millrace.proxy.backend.balance.SmoothWeightedRoundRobin;
+import io.millrace.proxy.backend.balance.WeightGroups;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;

@@ -1,7 +1,7 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.http.wire.ChunkReader;
-import io.millrace.proxy.http.wire.TrailerRule;
+import io.millrace.proxy.traffic.wire.ChunkReader;
+import io.millrace.proxy.traffic.wire.TrailerRule;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,11 +1,11 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.http.wire.Head;
-import io.millrace.proxy.http.wire.HeadRules;
-import io.millrace.proxy.http.wire.HeadRules.UnderscoreNames;
-import io.millrace.proxy.http.wire.Progress;
-import io.millrace.proxy.http.wire.RequestHead;
-import io.millrace.proxy.http.wire.ResponseHead;
+import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.HeadRules;
+import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
+import io.millrace.proxy.traffic.wire.Progress;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

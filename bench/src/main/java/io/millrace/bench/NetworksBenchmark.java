@@ -1,8 +1,8 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.client.Networks;
 import io.millrace.proxy.config.Cidr;
 import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.traffic.client.Networks;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Random;

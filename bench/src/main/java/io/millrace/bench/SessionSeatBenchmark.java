@@ -1,10 +1,10 @@
 package io.millrace.bench;
 
+import io.millrace.proxy.backend.session.HashSecret;
+import io.millrace.proxy.backend.session.PoolTables;
+import io.millrace.proxy.backend.session.SessionSeat;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.session.HashSecret;
-import io.millrace.proxy.session.PoolTables;
-import io.millrace.proxy.session.SessionSeat;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.replicate.Replica;

@@ -1,7 +1,7 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.loop.Worker;
-import io.millrace.proxy.socket.TcpSocket;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.TcpSocket;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 

@@ -1,11 +1,11 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.tally.Course;
-import io.millrace.proxy.tally.Ledger;
-import io.millrace.proxy.tally.Percentiles;
-import io.millrace.proxy.tally.Phase;
-import io.millrace.proxy.tally.Reports;
-import io.millrace.proxy.tally.Tally;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.stats.tally.Ledger;
+import io.millrace.proxy.stats.tally.Percentiles;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Reports;
+import io.millrace.proxy.stats.tally.Tally;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.millrace.bench.cluster;
 
-import io.millrace.proxy.socket.QuickRetransmission;
+import io.millrace.proxy.net.socket.QuickRetransmission;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.engine.Detection;
 import io.millrace.sessionsync.engine.EngineException;

@@ -1,6 +1,6 @@
 package io.millrace.bench.compare;
 
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +57,8 @@ record Millrace(String name, Path tree, String java, String flags, String transp
 
     /** An older checkout that takes part would refuse the keys of route policies. */
     private boolean hasPolicies() {
-        return Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/policy"));
+        Path sources = tree.resolve("proxy/src/main/java/io/millrace/proxy");
+        return Files.isDirectory(sources.resolve("feature/policy")) || Files.isDirectory(sources.resolve("policy"));
     }
 
     @Override

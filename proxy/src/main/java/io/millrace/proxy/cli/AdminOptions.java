@@ -1,6 +1,6 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.tls.PemContext;
+import io.millrace.proxy.net.tls.PemContext;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

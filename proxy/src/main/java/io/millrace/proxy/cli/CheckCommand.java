@@ -1,13 +1,13 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.gtm.model.TrafficConfig;
-import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.egress.PortBudget;
+import io.millrace.proxy.control.admin.Admin;
+import io.millrace.proxy.net.egress.PortBudget;
+import io.millrace.proxy.net.tls.Loading;
 import io.millrace.proxy.node.CookieSecrets;
 import io.millrace.proxy.node.TlsSetup;
-import io.millrace.proxy.tls.Loading;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.log.ProcessLog;
 import io.millrace.proxy.node.Versions;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -2,8 +2,8 @@ package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.log.ProcessLog;
 import io.millrace.proxy.node.Problems;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

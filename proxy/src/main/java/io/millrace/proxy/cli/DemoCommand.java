@@ -1,11 +1,11 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.cli.demo.DemoConfig;
+import io.millrace.proxy.cli.demo.DemoDrill;
+import io.millrace.proxy.cli.demo.DemoPorts;
+import io.millrace.proxy.cli.demo.DemoTraffic;
+import io.millrace.proxy.cli.demo.SampleSite;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.demo.DemoConfig;
-import io.millrace.proxy.demo.DemoDrill;
-import io.millrace.proxy.demo.DemoPorts;
-import io.millrace.proxy.demo.DemoTraffic;
-import io.millrace.proxy.demo.SampleSite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.net.loop.NanoClock;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;

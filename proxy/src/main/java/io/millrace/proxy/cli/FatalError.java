@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.log.JsonLine;
-import io.millrace.proxy.log.ProcessLog;
+import io.millrace.proxy.traffic.log.JsonLine;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.jspecify.annotations.NullMarked;

@@ -1,17 +1,17 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.admin.Admin;
+import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.control.admin.Admin;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.socket.SystemdNotifier;
 import io.millrace.proxy.node.Handover;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.Reloads;
 import io.millrace.proxy.node.Versions;
-import io.millrace.proxy.rehearsal.Rehearsal;
-import io.millrace.proxy.socket.SystemdNotifier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

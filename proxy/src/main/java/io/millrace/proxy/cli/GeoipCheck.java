@@ -9,7 +9,7 @@ import io.millrace.gtm.source.GeoData;
 import io.millrace.gtm.source.MmdbFile;
 import io.millrace.proxy.config.FileRef;
 import io.millrace.proxy.config.GtmConfig;
-import io.millrace.proxy.tls.Loading;
+import io.millrace.proxy.net.tls.Loading;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -2,9 +2,9 @@ package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.HaConfig;
-import io.millrace.proxy.ha.BirdFile;
-import io.millrace.proxy.ha.KeepalivedFile;
-import io.millrace.proxy.ha.RouteWatch;
+import io.millrace.proxy.feature.ha.BirdFile;
+import io.millrace.proxy.feature.ha.KeepalivedFile;
+import io.millrace.proxy.feature.ha.RouteWatch;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,7 @@ package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.LogConfig.Format;
 import io.millrace.proxy.config.LogConfig.Level;
-import io.millrace.proxy.log.ProcessLog;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

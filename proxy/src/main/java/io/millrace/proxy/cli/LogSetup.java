@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.millrace.proxy.log.ProcessLog;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(log);
         // Changes made through the admin API are audited at every log level.
         for (String audit : List.of("Service", "Steering", "AlarmTests", "LogLevelRoutes")) {
-            context.getLogger("io.millrace.proxy.admin." + audit).setLevel(Level.INFO);
+            context.getLogger("io.millrace.proxy.control.admin." + audit).setLevel(Level.INFO);
         }
         // That a connection of a member ended, of which the cluster's library warns, is told by the change of members.
         context.getLogger("org.jgroups").setLevel(Level.ERROR);

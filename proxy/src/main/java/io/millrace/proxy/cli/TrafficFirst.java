@@ -1,9 +1,9 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.admin.Admin;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.loop.LowPriority;
+import io.millrace.proxy.control.admin.Admin;
+import io.millrace.proxy.net.loop.LowPriority;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Transport;
-import io.millrace.proxy.loop.NanoClock;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.Versions;
-import io.millrace.proxy.rehearsal.Rehearsal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,11 +1,11 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.HaConfig;
 import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.decision.NodeCondition;
-import io.millrace.proxy.decision.NodeConditions;
-import io.millrace.proxy.health.NodeHealth;
-import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.control.decision.NodeCondition;
+import io.millrace.proxy.control.decision.NodeConditions;
 import io.millrace.sessionsync.key.Mix;
 import java.util.Collection;
 import java.util.HashMap;

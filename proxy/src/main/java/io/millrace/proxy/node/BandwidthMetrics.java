@@ -1,7 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.bandwidth.BandwidthGroup;
+import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of a bandwidth group. */

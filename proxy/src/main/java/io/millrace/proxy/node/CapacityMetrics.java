@@ -2,11 +2,11 @@ package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.capacity.CapacityCheck;
-import io.millrace.proxy.capacity.CapacityCheck.SingleLoss;
-import io.millrace.proxy.capacity.Prediction.Carried;
-import io.millrace.proxy.capacity.Prediction.Destination;
 import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.feature.capacity.CapacityCheck;
+import io.millrace.proxy.feature.capacity.CapacityCheck.SingleLoss;
+import io.millrace.proxy.feature.capacity.Prediction.Carried;
+import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

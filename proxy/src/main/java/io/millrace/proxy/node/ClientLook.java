@@ -1,14 +1,14 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.SourceKey;
+import io.millrace.proxy.backend.session.HashSecret;
+import io.millrace.proxy.backend.session.PoolTables;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.TableConfig;
-import io.millrace.proxy.l4.udp.FlowKey;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.pool.Pool;
-import io.millrace.proxy.pool.SourceKey;
-import io.millrace.proxy.session.HashSecret;
-import io.millrace.proxy.session.PoolTables;
-import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.traffic.l4.udp.FlowKey;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.key.KeyedHash;
 import io.millrace.sessionsync.key.Mix;

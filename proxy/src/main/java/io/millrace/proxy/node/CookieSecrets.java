@@ -1,11 +1,11 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.config.FileRef;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.session.Secrets;
-import io.millrace.proxy.tls.Loading;
+import io.millrace.proxy.net.tls.Loading;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.sessionsync.engine.Detection;
 import io.millrace.sessionsync.gossip.PeerLink;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.millrace.proxy.node;
 
 import io.millrace.gtm.answer.AnswerTable;
-import io.millrace.proxy.capacity.DemandReporter;
-import io.millrace.proxy.capacity.DemandTracker;
-import io.millrace.proxy.capacity.LoadSampler;
-import io.millrace.proxy.capacity.WhatIf;
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DemandReportConfig;
 import io.millrace.proxy.config.Workload;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.loop.WallClock;
-import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.feature.capacity.DemandReporter;
+import io.millrace.proxy.feature.capacity.DemandTracker;
+import io.millrace.proxy.feature.capacity.LoadSampler;
+import io.millrace.proxy.feature.capacity.WhatIf;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.util.Map;
 import java.util.Objects;

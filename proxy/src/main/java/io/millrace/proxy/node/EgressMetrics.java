@@ -2,10 +2,10 @@ package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.egress.Link;
-import io.millrace.proxy.egress.Links;
-import io.millrace.proxy.egress.SourcePorts;
-import io.millrace.proxy.socket.EphemeralPorts;
+import io.millrace.proxy.net.egress.Link;
+import io.millrace.proxy.net.egress.Links;
+import io.millrace.proxy.net.egress.SourcePorts;
+import io.millrace.proxy.net.socket.EphemeralPorts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,12 +1,12 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.metrics.MeterTable;
-import io.millrace.proxy.metrics.TableRegistry;
-import io.millrace.proxy.pool.Pool;
-import io.millrace.proxy.tally.Phase;
-import io.millrace.proxy.tally.Tally;
-import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.stats.metrics.MeterTable;
+import io.millrace.proxy.stats.metrics.TableRegistry;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Tally;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.millrace.proxy.node;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.tally.Phase;
-import io.millrace.proxy.tally.Tally;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Tally;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

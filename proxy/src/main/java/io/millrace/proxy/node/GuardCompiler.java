@@ -1,16 +1,16 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AuthConfig;
 import io.millrace.proxy.config.PolicyConfig;
 import io.millrace.proxy.config.RateLimitConfig;
 import io.millrace.proxy.config.RouteAccessConfig;
-import io.millrace.proxy.policy.PolicyScope;
-import io.millrace.proxy.policy.RequestFilter;
-import io.millrace.proxy.policy.guard.AccessList;
-import io.millrace.proxy.policy.guard.BasicAuth;
-import io.millrace.proxy.policy.guard.ForwardAuth;
-import io.millrace.proxy.policy.guard.RateLimiter;
-import io.millrace.proxy.pool.Pools;
+import io.millrace.proxy.feature.policy.guard.AccessList;
+import io.millrace.proxy.feature.policy.guard.BasicAuth;
+import io.millrace.proxy.feature.policy.guard.ForwardAuth;
+import io.millrace.proxy.feature.policy.guard.RateLimiter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.RequestFilter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.HaConfig;
 import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Worker;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;

@@ -15,10 +15,10 @@ import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.tier.Mode;
-import io.millrace.proxy.health.NodeHealth;
-import io.millrace.proxy.metrics.MeterTable;
-import io.millrace.proxy.tally.Phase;
-import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.stats.metrics.MeterTable;
+import io.millrace.proxy.stats.tally.Phase;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 

@@ -1,9 +1,9 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.listener.Listener;
-import io.millrace.proxy.pool.Pool;
+import io.millrace.proxy.traffic.listener.Listener;
 import java.net.InetSocketAddress;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.listener.BoundSocket;
-import io.millrace.proxy.loop.Transport;
-import io.millrace.proxy.loop.Workers;
+import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.traffic.listener.BoundSocket;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;

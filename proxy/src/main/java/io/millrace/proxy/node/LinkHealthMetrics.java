@@ -2,9 +2,9 @@ package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
 import io.millrace.healthcheck.link.ZoneLinkStatus;
-import io.millrace.proxy.health.LinkHealth;
-import io.millrace.proxy.health.LinkLoss;
-import io.millrace.proxy.health.LinkStatus;
+import io.millrace.proxy.backend.health.LinkHealth;
+import io.millrace.proxy.backend.health.LinkLoss;
+import io.millrace.proxy.backend.health.LinkStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;

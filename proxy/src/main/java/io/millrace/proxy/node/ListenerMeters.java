@@ -4,13 +4,13 @@ import static io.millrace.proxy.node.Registration.label;
 
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.http.HttpCounters;
-import io.millrace.proxy.l4.udp.UdpCounters;
-import io.millrace.proxy.listener.Listener;
-import io.millrace.proxy.listener.TlsCounters;
-import io.millrace.proxy.policy.PolicyCounter;
-import io.millrace.proxy.tally.Phase;
-import io.millrace.proxy.tally.Tally;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.l4.udp.UdpCounters;
+import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.traffic.listener.TlsCounters;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
 
 /** What happens between clients and listeners, as meters. */
 final class ListenerMeters {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.client.Networks;
+import io.millrace.proxy.backend.pool.PoolRoute;
+import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.Http2Config;
@@ -10,21 +11,20 @@ import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.TracingConfig;
 import io.millrace.proxy.config.UdpConfig;
-import io.millrace.proxy.http.ForwardedPolicy;
-import io.millrace.proxy.http.Http2Settings;
-import io.millrace.proxy.http.HttpSettings;
-import io.millrace.proxy.http.Tracing;
-import io.millrace.proxy.l4.TcpSettings;
-import io.millrace.proxy.l4.udp.FlowLimits;
-import io.millrace.proxy.l4.udp.UdpSettings;
-import io.millrace.proxy.listener.EntranceSettings;
-import io.millrace.proxy.listener.ListenerSettings;
-import io.millrace.proxy.listener.ProxyHeaderRule;
-import io.millrace.proxy.listener.ServerNames;
-import io.millrace.proxy.policy.guard.AccessList;
-import io.millrace.proxy.pool.PoolRoute;
-import io.millrace.proxy.pool.Pools;
-import io.millrace.proxy.tally.Tally;
+import io.millrace.proxy.feature.policy.guard.AccessList;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.http.ForwardedPolicy;
+import io.millrace.proxy.traffic.http.Http2Settings;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.Tracing;
+import io.millrace.proxy.traffic.l4.TcpSettings;
+import io.millrace.proxy.traffic.l4.udp.FlowLimits;
+import io.millrace.proxy.traffic.l4.udp.UdpSettings;
+import io.millrace.proxy.traffic.listener.EntranceSettings;
+import io.millrace.proxy.traffic.listener.ListenerSettings;
+import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
+import io.millrace.proxy.traffic.listener.ServerNames;
 
 /** What each listener does, as of one configuration. Threading: immutable. */
 record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {

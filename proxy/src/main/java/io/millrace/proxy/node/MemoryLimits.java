@@ -1,7 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.loop.BufferMemory;
+import io.millrace.proxy.net.loop.BufferMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.loop.MemoryBudget;
-import io.millrace.proxy.loop.ShedKind;
+import io.millrace.proxy.net.loop.MemoryBudget;
+import io.millrace.proxy.net.loop.ShedKind;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of the memory budget. */

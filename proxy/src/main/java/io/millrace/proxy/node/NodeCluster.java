@@ -1,16 +1,16 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.session.HashSecret;
+import io.millrace.proxy.backend.session.PoolTables;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DetectionProfile;
 import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.decision.Decisions;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.loop.Worker;
-import io.millrace.proxy.session.HashSecret;
-import io.millrace.proxy.session.PoolTables;
-import io.millrace.proxy.socket.QuickRetransmission;
-import io.millrace.proxy.tls.ClusterTls;
+import io.millrace.proxy.control.decision.Decisions;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.QuickRetransmission;
+import io.millrace.proxy.net.tls.ClusterTls;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.engine.Detection;

@@ -1,11 +1,11 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.metrics.Figures;
-import io.millrace.proxy.metrics.Figures.Latencies;
-import io.millrace.proxy.tally.Percentiles;
-import io.millrace.proxy.tally.Phase;
-import io.millrace.proxy.tally.Tally;
-import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.stats.metrics.Figures;
+import io.millrace.proxy.stats.metrics.Figures.Latencies;
+import io.millrace.proxy.stats.tally.Percentiles;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Tally;
 import java.util.List;
 import java.util.Map;
 

@@ -1,17 +1,17 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.config.ZoneConfig;
-import io.millrace.proxy.egress.EndpointLinks;
-import io.millrace.proxy.egress.LinkPreflight;
-import io.millrace.proxy.egress.Links;
-import io.millrace.proxy.egress.PortBudget;
-import io.millrace.proxy.loop.Worker;
-import io.millrace.proxy.pool.Pool;
-import io.millrace.proxy.pool.Pools;
-import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.proxy.net.egress.EndpointLinks;
+import io.millrace.proxy.net.egress.LinkPreflight;
+import io.millrace.proxy.net.egress.Links;
+import io.millrace.proxy.net.egress.PortBudget;
+import io.millrace.proxy.net.loop.Worker;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

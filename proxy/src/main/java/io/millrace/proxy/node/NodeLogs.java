@@ -1,13 +1,13 @@
 package io.millrace.proxy.node;
 
 import io.millrace.gtm.server.QueryLog;
-import io.millrace.proxy.accesslog.AccessLog;
-import io.millrace.proxy.accesslog.LineSink;
-import io.millrace.proxy.accesslog.LineSinks;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.GtmConfig;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.accesslog.LineSink;
+import io.millrace.proxy.traffic.accesslog.LineSinks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.session.HashSecret;
+import io.millrace.proxy.backend.session.PoolTables;
+import io.millrace.proxy.backend.session.Sessions;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.loop.NanoClock;
-import io.millrace.proxy.pool.Pool;
-import io.millrace.proxy.session.HashSecret;
-import io.millrace.proxy.session.PoolTables;
-import io.millrace.proxy.session.Sessions;
-import io.millrace.proxy.upstream.Endpoint;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.engine.ReplicaThread;

@@ -1,11 +1,11 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.health.NodeHealth;
-import io.millrace.proxy.session.Secrets;
-import io.millrace.proxy.tls.CertificateWatch;
-import io.millrace.proxy.tls.FromFiles;
-import io.millrace.proxy.tls.Loading;
+import io.millrace.proxy.net.tls.CertificateWatch;
+import io.millrace.proxy.net.tls.FromFiles;
+import io.millrace.proxy.net.tls.Loading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

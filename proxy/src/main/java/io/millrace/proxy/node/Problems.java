@@ -2,7 +2,7 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.tls.FileCheck;
+import io.millrace.proxy.net.tls.FileCheck;
 import java.util.List;
 import java.util.stream.Stream;
 

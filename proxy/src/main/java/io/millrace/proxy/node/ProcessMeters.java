@@ -2,11 +2,11 @@ package io.millrace.proxy.node;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.loop.BufferMemory;
-import io.millrace.proxy.loop.Worker;
-import io.millrace.proxy.loop.Workers;
-import io.millrace.proxy.tally.Ledger;
-import io.millrace.proxy.tally.Phase;
+import io.millrace.proxy.net.loop.BufferMemory;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.stats.tally.Ledger;
+import io.millrace.proxy.stats.tally.Phase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.BufferPoolMXBean;

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.loop.WallClock;
+import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.node.ReloadResult.Outcome;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,8 +4,8 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.policy.PolicyScope;
-import io.millrace.proxy.tally.Tally;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.policy.PolicyScope;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

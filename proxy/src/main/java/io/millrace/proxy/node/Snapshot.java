@@ -1,9 +1,9 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.listener.ListenerSettings;
-import io.millrace.proxy.pool.Pools;
+import io.millrace.proxy.traffic.listener.ListenerSettings;
 import java.util.Map;
 import java.util.stream.Collectors;
 

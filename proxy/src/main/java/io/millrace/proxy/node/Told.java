@@ -1,8 +1,8 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.accesslog.AccessLog;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.trace.SpanQueue;
+import io.millrace.proxy.stats.trace.SpanQueue;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
 import java.util.Map;
 
 /**

@@ -3,7 +3,7 @@ package io.millrace.proxy.behaviour;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;

@@ -2,7 +2,7 @@ package io.millrace.proxy.behaviour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;

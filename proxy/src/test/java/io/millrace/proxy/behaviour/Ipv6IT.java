@@ -3,7 +3,7 @@ package io.millrace.proxy.behaviour;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.millrace.proxy.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Certificates;

@@ -3,6 +3,7 @@ package io.millrace.proxy.behaviour;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -11,7 +12,6 @@ import io.millrace.proxy.testing.FullBacklog;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
-import io.millrace.proxy.upstream.Endpoint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 

@@ -3,6 +3,7 @@ package io.millrace.proxy.behaviour;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -14,7 +15,6 @@ import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.UdpBackend;
 import io.millrace.proxy.testing.UdpClient;
-import io.millrace.proxy.upstream.Endpoint;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,7 +3,7 @@ package io.millrace.proxy.behaviour;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.proxyprotocol.ProxyHeaderWriter;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CapturedLog;

@@ -2,9 +2,9 @@ package io.millrace.proxy.behaviour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.proxyprotocol.ProxyHeader;
-import io.millrace.proxy.proxyprotocol.ProxyHeaderWriter;
-import io.millrace.proxy.proxyprotocol.ProxyTlvs;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
+import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Certificates;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;

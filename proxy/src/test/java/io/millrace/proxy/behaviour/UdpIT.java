@@ -3,7 +3,7 @@ package io.millrace.proxy.behaviour;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;

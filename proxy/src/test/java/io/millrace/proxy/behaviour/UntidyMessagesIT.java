@@ -3,6 +3,7 @@ package io.millrace.proxy.behaviour;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.tls.Provider;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -17,7 +18,6 @@ import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.TlsClients;
 import io.millrace.proxy.testing.WireResponse;
-import io.millrace.proxy.tls.Provider;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.demo.DemoConfig;
-import io.millrace.proxy.demo.DemoPorts;
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.DemoConfig;
+import io.millrace.proxy.cli.demo.DemoPorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;

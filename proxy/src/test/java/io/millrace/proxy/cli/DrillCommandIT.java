@@ -2,7 +2,7 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.admin.AdminNode;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.GtmSetup;
 import java.io.IOException;

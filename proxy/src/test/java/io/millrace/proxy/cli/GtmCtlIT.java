@@ -5,7 +5,7 @@ import static io.millrace.proxy.testing.GtmSetup.WEST;
 import static io.millrace.proxy.testing.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.admin.AdminNode;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.GtmSetup;

@@ -3,7 +3,7 @@ package io.millrace.proxy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.proxy.admin.AdminNode;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.RawClient;

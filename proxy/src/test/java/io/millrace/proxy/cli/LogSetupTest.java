@@ -44,7 +44,7 @@ final class LogSetupTest {
     void writesOneLineForAnEvent() {
         LogSetup.start(context, new PrintStream(bytes, true, UTF_8), 16);
         context.getLogger("io.millrace.proxy.node.Node").info("listening on {}", 80);
-        context.getLogger("io.millrace.proxy.pool.Pool").warn("gone");
+        context.getLogger("io.millrace.proxy.backend.pool.Pool").warn("gone");
         context.getLogger("io.netty.Something").debug("nobody wants to know");
         context.stop();
         assertThat(lines()).hasSize(2);

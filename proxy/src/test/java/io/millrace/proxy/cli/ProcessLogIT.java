@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.config.LogConfig;
-import io.millrace.proxy.log.ProcessLog;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -82,7 +82,7 @@ final class RunIT {
                 assertThat(served.getInputStream().read()).isEqualTo('G');
             }
             assertThat(Files.readString(classes))
-                    .contains("io.millrace.proxy.otlp.Collectors ")
+                    .contains("io.millrace.proxy.feature.otlp.Collectors ")
                     .doesNotContain("io.opentelemetry");
         }
     }

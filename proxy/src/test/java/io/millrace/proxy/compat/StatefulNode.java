@@ -1,6 +1,6 @@
 package io.millrace.proxy.compat;
 
-import io.millrace.proxy.admin.AdminNode;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.net.InetAddress;

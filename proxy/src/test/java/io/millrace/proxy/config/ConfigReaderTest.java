@@ -21,7 +21,7 @@ import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.config.HashConfig.On;
-import io.millrace.proxy.route.Route;
+import io.millrace.proxy.traffic.route.Route;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -3,8 +3,8 @@ package io.millrace.proxy.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.node.RouteTables;
-import io.millrace.proxy.route.RouteTable;
 import io.millrace.proxy.testing.RequestHeads;
+import io.millrace.proxy.traffic.route.RouteTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.demo.DemoPorts;
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.DemoPorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

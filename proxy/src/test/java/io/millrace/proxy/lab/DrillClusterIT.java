@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.lab.LoggingClient.Entry;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.DnsClient;

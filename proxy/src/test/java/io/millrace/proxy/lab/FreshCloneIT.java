@@ -3,8 +3,8 @@ package io.millrace.proxy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.millrace.proxy.demo.DemoPorts;
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.DemoPorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.testing.integration.Messages.Payload;
 import io.grpc.testing.integration.Messages.SimpleRequest;
 import io.grpc.testing.integration.TestServiceGrpc;
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.CleanState;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.lab;
 
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;

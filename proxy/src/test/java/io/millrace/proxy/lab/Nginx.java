@@ -1,6 +1,6 @@
 package io.millrace.proxy.lab;
 
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.millrace.proxy.lab;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.proxy.admin.AdminNode;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Setup;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.proxy.metrics.Scrape;
+import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.testing.EveryMeter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.proxyprotocol.ProxyTlvs;
-import io.millrace.proxy.proxyprotocol.SslTlv;
+import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
+import io.millrace.proxy.net.proxyprotocol.SslTlv;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;

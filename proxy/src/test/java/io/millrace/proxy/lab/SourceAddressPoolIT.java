@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
-import io.millrace.proxy.egress.LinkUse;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.egress.LinkUse;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.TestTransport;
-import io.millrace.proxy.upstream.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -2,7 +2,7 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.demo.FreePorts;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.NotifySocket;

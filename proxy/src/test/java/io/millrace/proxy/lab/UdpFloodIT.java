@@ -2,7 +2,7 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.OpenDescriptors;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.FullBacklog;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.Gauge;
-import io.millrace.proxy.admin.report.ClusterReport;
-import io.millrace.proxy.admin.report.Reporter;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.control.report.ClusterReport;
+import io.millrace.proxy.control.report.Reporter;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.ReservedPort;

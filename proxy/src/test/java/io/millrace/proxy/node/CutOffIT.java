@@ -2,8 +2,9 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.loop.Deadline;
-import io.millrace.proxy.loop.Worker;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.Deadline;
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -16,7 +17,6 @@ import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.UdpBackend;
 import io.millrace.proxy.testing.UdpClient;
-import io.millrace.proxy.upstream.Endpoint;
 import io.millrace.sessionsync.engine.Detection;
 import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.gossip.PeerLink.Kind;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What meters tell of traffic; {@link io.millrace.proxy.metrics.MetricsDocIT} has their names. */
+/** What meters tell of traffic; {@link io.millrace.proxy.stats.metrics.MetricsDocIT} has their names. */
 @ExtendWith(CleanState.class)
 @Tag("lab")
 class MetersIT {

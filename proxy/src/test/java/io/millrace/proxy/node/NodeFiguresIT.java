@@ -2,7 +2,7 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.metrics.Figures;
+import io.millrace.proxy.stats.metrics.Figures;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RawClient;

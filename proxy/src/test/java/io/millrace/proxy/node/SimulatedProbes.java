@@ -7,7 +7,7 @@ import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.millrace.healthcheck.verdict.ProbeResult.Layer;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
-import io.millrace.proxy.health.HealthNetwork;
+import io.millrace.proxy.backend.health.HealthNetwork;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -63,7 +63,7 @@ public final class ChildNode implements AutoCloseable {
     /** Classes lie in files here, not in an open jar, and the first load sample may come when no descriptor is free. */
     private static void loadSamplingClasses() throws ClassNotFoundException {
         for (String name :
-                List.of("capacity.DemandMessage", "capacity.Peaks", "capacity.LoadSampler", "config.Workload")) {
+                List.of("feature.capacity.DemandMessage", "feature.capacity.Peaks", "feature.capacity.LoadSampler", "config.Workload")) {
             var unused = Class.forName("io.millrace.proxy." + name).getNestMembers();
         }
     }

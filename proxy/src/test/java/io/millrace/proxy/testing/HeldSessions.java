@@ -1,7 +1,7 @@
 package io.millrace.proxy.testing;
 
-import io.millrace.proxy.session.SessionSeat;
-import io.millrace.proxy.session.Sessions;
+import io.millrace.proxy.backend.session.SessionSeat;
+import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.sessionsync.key.KeyKind;
 import java.util.Arrays;
 import java.util.Map;

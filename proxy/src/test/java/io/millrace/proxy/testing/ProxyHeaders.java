@@ -1,8 +1,8 @@
 package io.millrace.proxy.testing;
 
-import io.millrace.proxy.proxyprotocol.ProxyHeader;
-import io.millrace.proxy.proxyprotocol.ProxyHeaderReader;
-import io.millrace.proxy.proxyprotocol.ProxyOutcome;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeaderReader;
+import io.millrace.proxy.net.proxyprotocol.ProxyOutcome;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.millrace.proxy.testing;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.http.wire.HeadRules;
-import io.millrace.proxy.http.wire.Progress;
-import io.millrace.proxy.http.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.HeadRules;
+import io.millrace.proxy.traffic.wire.Progress;
+import io.millrace.proxy.traffic.wire.RequestHead;
 
 /** Parsed request heads for tests without sockets. */
 public final class RequestHeads {

@@ -1,6 +1,6 @@
 package io.millrace.proxy.testing;
 
-import io.millrace.proxy.loop.Transport;
+import io.millrace.proxy.net.loop.Transport;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.Locale;

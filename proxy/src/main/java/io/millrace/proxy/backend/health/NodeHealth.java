@@ -1,0 +1,344 @@
+package io.millrace.proxy.backend.health;
+
+import io.millrace.healthcheck.alarm.Alarm;
+import io.millrace.healthcheck.alarm.AlarmCounts;
+import io.millrace.healthcheck.alarm.Alarms;
+import io.millrace.healthcheck.alarm.TestOutcome;
+import io.millrace.healthcheck.event.Journal;
+import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.outlier.UrgentNews;
+import io.millrace.healthcheck.pool.AdminOverride;
+import io.millrace.healthcheck.pool.FailbackHold;
+import io.millrace.healthcheck.pool.InjectedFailure;
+import io.millrace.healthcheck.pool.MemberStatus;
+import io.millrace.healthcheck.pool.Monitor;
+import io.millrace.healthcheck.pool.PoolStatus;
+import io.millrace.healthcheck.pool.WatchedPool;
+import io.millrace.healthcheck.probe.Prober;
+import io.millrace.healthcheck.probe.Wire;
+import io.millrace.healthcheck.schedule.CheckerCounts;
+import io.millrace.healthcheck.tier.FailbackProgress;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.net.loop.Clocks;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.tls.FromFiles;
+import io.millrace.proxy.net.tls.FromFiles.Owner;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The health of all endpoints of a node: who is probed, what is decided, and how it stands.
+ *
+ * <p>Threading: any thread but a worker and its own, since most methods wait for the latter.
+ * <br>Ownership: of one thread, {@code millrace-health}, and of all probes under way, until {@link #close}.
+ */
+public final class NodeHealth implements AutoCloseable {
+
+    /** How old a standing may be that is shown: meters are read in bursts of one read per endpoint. */
+    private static final long SHOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final List<Worker> workers;
+    private final HealthNetwork network;
+    private final Wire wire;
+    private final Reachability reachability;
+    private final Monitor monitor;
+    private final Alarms alarms;
+    private final LinkHealth links;
+    private final LinkDrill linkDrill;
+    private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
+    private final Consumer<Path> forgetting = this::forgetTrust;
+    private final DrilledMembers drilled = new DrilledMembers();
+    private volatile Standing shown;
+    private boolean closed;
+
+    /**
+     * Starts the thread; nothing is watched yet.
+     *
+     * @param workers whose connections to an endpoint that is gone are given up
+     * @param seed of all chance: start times of probes, jitter
+     * @param mostInFlight probes that may be under way at a time, each of which may take a descriptor
+     */
+    public NodeHealth(List<Worker> workers, Transport transport, long seed, int mostInFlight) {
+        this(workers, HealthNetwork.start(transport), Clocks.SYSTEM, seed, mostInFlight);
+    }
+
+    /** The same on a given network and clocks. */
+    public NodeHealth(List<Worker> workers, HealthNetwork network, Clocks clocks, long seed, int mostInFlight) {
+        this.workers = List.copyOf(workers);
+        this.network = network;
+        wire = network.wire();
+        reachability = new Reachability(network, clocks.monotonic());
+        monitor = new Monitor(wire, reachability, clocks.monotonic(), clocks.wall(), seed, mostInFlight);
+        alarms = new Alarms(clocks.monotonic(), seed, clocks.wall(), this::pools);
+        monitor.journal().listen(alarms);
+        links = new LinkHealth(monitor, wire.loop());
+        linkDrill = new LinkDrill(links);
+        monitor.journal().listen(linkDrill);
+        openProblems.add(links::isOpen);
+        openProblems.add(event ->
+                event.kind() == Transition.Kind.CHECK_BLOCKED && blockedChecks().containsKey(event.pool()));
+        trackProblems(event -> false);
+        shown = Standing.of(List.of(), NanoClock.now());
+    }
+
+    /**
+     * Watches these pools and no others from here on; each has its routing before this returns. What is known of an endpoint
+     * that was watched before, by pool, zone and address, stays. Files of trusted certificates are read anew.
+     *
+     * @param called who is called when something changes
+     */
+    public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
+        alarms.apply(called);
+        drilled.follow(pools);
+        network.forgetTrust(null);
+        links.apply(
+                pools,
+                pools.stream()
+                        .map(pool -> new WatchedPool(
+                                LinkPlans.of(pool),
+                                new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
+                                pool::picksByTier,
+                                member -> abandon(pool.endpoints(), member)))
+                        .toList());
+        shown = read();
+    }
+
+    private synchronized void forgetTrust(Path caFile) {
+        if (!closed) {
+            network.forgetTrust(caFile);
+        }
+    }
+
+    /** The CA files that the health checks of a configuration trust, to be watched for changes. */
+    public List<FromFiles> fromFiles(Config config) {
+        List<FromFiles> all = new ArrayList<>();
+        for (PoolConfig pool : config.pools()) {
+            if (pool.healthCheck() != null && pool.healthCheck().caFile() != null) {
+                Owner owner = new Owner("health check of pool", pool.name());
+                all.add(new ProbeTrust(owner, pool.healthCheck().caFile(), forgetting));
+            }
+        }
+        if (config.gtm() != null) {
+            config.gtm()
+                    .caFiles()
+                    .forEach((pool, file) ->
+                            all.add(new ProbeTrust(new Owner("health check of address pool", pool), file, forgetting)));
+        }
+        return all;
+    }
+
+    private void abandon(List<Endpoint> endpoints, int member) {
+        Endpoint gone = endpoints.get(member);
+        workers.forEach(worker -> worker.execute(() -> gone.abandon(worker)));
+    }
+
+    /** Where work for the health thread runs and its channels come from. */
+    public Wire wire() {
+        return wire;
+    }
+
+    /** How all pools and their members stand now, in the order of the configuration; none once it is closed. */
+    public synchronized List<PoolStatus> pools() {
+        return closed ? List.of() : monitor.status();
+    }
+
+    /** What changed lately, oldest first, at most {@link Journal#KEPT} transitions. */
+    public List<Transition> transitions() {
+        return monitor.journal().latest();
+    }
+
+    /** Where all transitions are noted, for listening and counting. */
+    public Journal journal() {
+        return monitor.journal();
+    }
+
+    /** What the probes have done so far. */
+    public CheckerCounts checks() {
+        return monitor.checks();
+    }
+
+    /** As {@link Monitor#blockedChecks}. */
+    public Map<String, String> blockedChecks() {
+        return monitor.blockedChecks();
+    }
+
+    /** What became of the alarms, by name. */
+    public Map<String, AlarmCounts> alarms() {
+        return alarms.counts();
+    }
+
+    /** As {@link Alarms#test}. */
+    public CompletableFuture<TestOutcome> testAlarm(Alarm alarm) {
+        return alarms.test(alarm);
+    }
+
+    /** As {@link Alarms#retainHostNames}. */
+    public void retainHostNames(BiPredicate<String, String> used) {
+        alarms.retainHostNames(used);
+    }
+
+    /** As {@link Alarms#trackProblems}, beside the tests of {@link #alsoTrackProblems}. */
+    public void trackProblems(Predicate<Transition> isOpen) {
+        alarms.trackProblems(
+                event -> isOpen.test(event) || openProblems.stream().anyMatch(each -> each.test(event)));
+    }
+
+    /** Adds a test for open problems that stays for the life of the node. */
+    public void alsoTrackProblems(Predicate<Transition> isOpen) {
+        openProblems.add(isOpen);
+    }
+
+    public LinkHealth links() {
+        return links;
+    }
+
+    /** As {@link Alarms#refreshProblems}. */
+    public void refreshProblems() {
+        alarms.refreshProblems();
+    }
+
+    /** Runs probes on the loop of {@link #wire}. */
+    public Prober prober() {
+        return reachability;
+    }
+
+    public Reachability reachability() {
+        return reachability;
+    }
+
+    /** The inbox in which live traffic leaves its urgent news. */
+    public UrgentNews news() {
+        return monitor.news();
+    }
+
+    /**
+     * The operator's word that traffic may return to the tiers of {@code pool} that are well and wait for it.
+     *
+     * @return whether there was such a tier
+     */
+    public synchronized boolean failBack(String pool, AdminOverride.Origin origin) {
+        return !closed && monitor.failBack(pool, origin);
+    }
+
+    /** As {@link Monitor#setOverrides}; what is shown from here on knows of it. */
+    public synchronized void setOverrides(List<AdminOverride> all, String why) {
+        monitor.setOverrides(all, why);
+        shown = read();
+    }
+
+    /** Fails the endpoints and links of a plan. The other arguments are those of {@link InjectedFailure}. */
+    public synchronized void setDrill(
+            DrillPlan plan, boolean rehearsal, boolean forced, Consumer<String> onRealFailure) {
+        drilled.follow(plan);
+        boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
+        monitor.setDrill(
+                new InjectedFailure(plan.name(), byProbes, rehearsal, forced, drilled::contains, onRealFailure));
+        linkDrill.start(plan, onRealFailure);
+        shown = read();
+    }
+
+    /** Returns the endpoints and links of the drill. */
+    public synchronized void endDrill() {
+        linkDrill.end();
+        monitor.setDrill(null);
+        drilled.follow((DrillPlan) null);
+        shown = read();
+    }
+
+    /** As {@link Monitor#preview}. */
+    public synchronized Optional<List<AdminOverride>> preview(List<AdminOverride> next) {
+        return monitor.preview(next);
+    }
+
+    /** As {@link Monitor#onHold}. */
+    public synchronized void onHold(Consumer<FailbackHold> listener) {
+        monitor.onHold(listener);
+    }
+
+    /** As {@link Monitor#setHolds}. */
+    public synchronized void setHolds(String pool, List<FailbackHold> holds, boolean shared, String why) {
+        monitor.setHolds(pool, holds, shared, why);
+    }
+
+    /** As {@link Monitor#pause}. */
+    public synchronized Set<String> pause(Set<String> paused, Set<String> onRecovery) {
+        return monitor.pause(paused, onRecovery);
+    }
+
+    /** As {@link Monitor#restart}. */
+    public synchronized void restart(Map<String, List<FailbackProgress>> pools) {
+        monitor.restart(pools);
+    }
+
+    /** As {@link Monitor#confirm}. */
+    public synchronized Set<String> confirm(Set<String> pools) {
+        return monitor.confirm(pools);
+    }
+
+    /** As {@link Monitor#failbacks}. */
+    public synchronized Map<String, List<FailbackProgress>> failbacks() {
+        return monitor.failbacks();
+    }
+
+    /** As {@link Monitor#releasableTiers}. */
+    public synchronized List<Integer> releasableTiers(String pool) {
+        return monitor.releasableTiers(pool);
+    }
+
+    /** What operators said at run time and what has not ended. */
+    public synchronized List<AdminOverride> overrides() {
+        return closed ? List.of() : monitor.overrides();
+    }
+
+    /** How an endpoint stood within the last half second; null for one that is not watched. */
+    public MemberStatus shownOrNull(Endpoint endpoint) {
+        return recent().memberOrNull(endpoint.identity());
+    }
+
+    /** How a pool stood within the last half second; null for one that is not watched. */
+    public PoolStatus shownOrNull(String pool) {
+        return recent().poolOrNull(pool);
+    }
+
+    private Standing recent() {
+        Standing standing = shown;
+        return NanoClock.now() - standing.readNanos() < SHOWN_NANOS ? standing : readAgain();
+    }
+
+    private synchronized Standing readAgain() {
+        if (NanoClock.now() - shown.readNanos() >= SHOWN_NANOS) {
+            shown = read();
+        }
+        return shown;
+    }
+
+    private Standing read() {
+        return Standing.of(pools(), NanoClock.now());
+    }
+
+    /** Ends all probes and the thread. Routings stay as they are. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        monitor.stop();
+        alarms.stop();
+        network.close();
+    }
+}

@@ -1,0 +1,93 @@
+package io.millrace.proxy.backend.pool;
+
+import io.millrace.proxy.backend.session.Secrets;
+import io.millrace.proxy.backend.session.Tokens;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.AffinityConfig;
+import io.millrace.proxy.config.AffinityConfig.OnDown;
+import io.millrace.proxy.config.CookieConfig;
+import io.millrace.proxy.config.CookieConfig.Secure;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The cookie by which clients of a pool stay with the endpoint that they were given: what it is called, what stands for whom, and how
+ * it is given.
+ *
+ * <p>Threading: immutable.
+ */
+public final class CookieAffinity implements Affinity {
+
+    private static final byte[] SECURE = ascii("; Secure");
+    private static final byte[] NOTHING = {};
+
+    private final byte[] name;
+    private final Tokens tokens;
+    private final Secure secure;
+    private final byte[] attributes;
+    private final boolean failsWhenDown;
+
+    CookieAffinity(AffinityConfig config, Secrets secrets, String pool, List<Endpoint> endpoints) {
+        CookieConfig cookie = config.cookie();
+        this.name = ascii(cookie.name());
+        this.tokens = new Tokens(
+                secrets,
+                pool,
+                endpoints.stream()
+                        .map(endpoint -> endpoint.identity().hostAndPort())
+                        .toList());
+        this.secure = cookie.secure();
+        this.attributes = ascii(attributes(cookie));
+        this.failsWhenDown = config.onDown() == OnDown.FAIL;
+    }
+
+    private static String attributes(CookieConfig cookie) {
+        String sameSite = cookie.sameSite().name();
+        return "; Path=" + cookie.path()
+                + (cookie.domain() == null ? "" : "; Domain=" + cookie.domain())
+                + (cookie.maxAge() == null ? "" : "; Max-Age=" + cookie.maxAge().toSeconds())
+                + (cookie.httpOnly() ? "; HttpOnly" : "")
+                + "; SameSite=" + sameSite.charAt(0) + sameSite.substring(1).toLowerCase(Locale.ROOT)
+                + (cookie.secure() == Secure.ALWAYS ? "; Secure" : "");
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** The name of the cookie. Ownership: shared, not to be changed. */
+    public byte[] name() {
+        return name;
+    }
+
+    /** What stands for which endpoint, by its place in the pool. */
+    public Tokens tokens() {
+        return tokens;
+    }
+
+    @Override
+    public boolean failsWhenDown() {
+        return failsWhenDown;
+    }
+
+    /**
+     * The value of the Set-Cookie field that binds a client to the endpoint at {@code place} in the pool.
+     *
+     * @param overTls whether the client came over TLS
+     */
+    public byte[] binding(int place, boolean overTls) {
+        byte[] token = tokens.of(place);
+        byte[] more = overTls && secure == Secure.AUTO ? SECURE : NOTHING;
+        byte[] value = Arrays.copyOf(name, name.length + 1 + token.length + attributes.length + more.length);
+        int at = name.length;
+        value[at++] = '=';
+        System.arraycopy(token, 0, value, at, token.length);
+        at += token.length;
+        System.arraycopy(attributes, 0, value, at, attributes.length);
+        at += attributes.length;
+        System.arraycopy(more, 0, value, at, more.length);
+        return value;
+    }
+}

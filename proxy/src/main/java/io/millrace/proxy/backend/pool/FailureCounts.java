@@ -1,0 +1,31 @@
+package io.millrace.proxy.backend.pool;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * How often what went to a pool has failed, by the word that the access log has for the reason.
+ *
+ * <p>Threading: any thread. Limits: the words are this program's own.
+ * <br>Why by words: requests and connections fail for reasons of their own, and a pool may serve both.
+ */
+public final class FailureCounts {
+
+    private final Map<String, LongAdder> byWord = new ConcurrentHashMap<>();
+    private final LongAdder serverErrors = new LongAdder();
+
+    /** Complete 5xx responses of endpoints that were passed on to the client. They have no failure reason. */
+    public LongAdder serverErrors() {
+        return serverErrors;
+    }
+
+    public void add(String word) {
+        byWord.computeIfAbsent(word, unseen -> new LongAdder()).increment();
+    }
+
+    public long count(String word) {
+        LongAdder counted = byWord.get(word);
+        return counted == null ? 0 : counted.sum();
+    }
+}

@@ -1,0 +1,36 @@
+package io.millrace.proxy.backend.pool;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What happened in a pool since the process started; kept over reloads by the pool's name. Threading: any thread. */
+public record PoolCounters(
+        LongAdder unavailable,
+        LongAdder connectFailovers,
+        AtomicInteger connectsWaiting,
+        LongAdder replays,
+        LongAdder replaysDelayed,
+        LongAdder replaysRefused,
+        LongAdder replaysWaiting,
+        LongAdder idleFull,
+        FailureCounts failures,
+        TierPicks picks,
+        AffinityCounters affinity,
+        EndpointLimiter limiter) {
+
+    PoolCounters(int workers) {
+        this(
+                new LongAdder(),
+                new LongAdder(),
+                new AtomicInteger(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new FailureCounts(),
+                new TierPicks(workers),
+                new AffinityCounters(),
+                new EndpointLimiter());
+    }
+}

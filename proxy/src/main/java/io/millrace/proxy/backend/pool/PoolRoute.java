@@ -1,0 +1,6 @@
+package io.millrace.proxy.backend.pool;
+
+import io.millrace.proxy.stats.tally.Tally;
+
+/** Where a route of a listener leads, and what has come of all that took it. */
+public record PoolRoute(Pool pool, Tally tally) {}

@@ -1,0 +1,216 @@
+package io.millrace.proxy.backend.pool;
+
+import io.millrace.healthcheck.pool.FirstCheck;
+import io.millrace.healthcheck.pool.MemberPlan;
+import io.millrace.healthcheck.pool.PoolPlan;
+import io.millrace.proxy.backend.session.Secrets;
+import io.millrace.proxy.backend.session.Sessions;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.AffinityConfig;
+import io.millrace.proxy.config.Balance;
+import io.millrace.proxy.config.EndpointConfig;
+import io.millrace.proxy.config.HealthCheckConfig;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.net.tls.CheckMaterial;
+import io.millrace.proxy.net.tls.ClientTls;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+
+/**
+ * All pools of one configuration. Those of the next configuration take over the endpoints that stay, with all that is
+ * known of them.
+ *
+ * <p>Threading: immutable, any thread; but the next ones are made by one thread at a time.
+ */
+public final class Pools {
+
+    private final int workers;
+    private final SplittableRandom seeds;
+    private final Map<String, Pool> byName;
+    private final Map<Endpoint.Identity, Endpoint> endpoints;
+    private final Map<String, Secrets> secrets;
+
+    /** Of those pools whose configuration names none. */
+    private final Secrets ownSecrets;
+
+    private final Sessions sessions;
+
+    private Pools(
+            int workers,
+            SplittableRandom seeds,
+            Map<String, Pool> byName,
+            Map<Endpoint.Identity, Endpoint> endpoints,
+            Map<String, Secrets> secrets,
+            Secrets ownSecrets,
+            Sessions sessions) {
+        this.workers = workers;
+        this.seeds = seeds;
+        this.byName = byName;
+        this.endpoints = endpoints;
+        this.secrets = secrets;
+        this.ownSecrets = ownSecrets;
+        this.sessions = sessions;
+    }
+
+    /**
+     * No pools yet.
+     *
+     * @param workers that will pick from those to come
+     * @param seed of the place where each worker begins its rounds
+     */
+    public static Pools none(int workers, long seed) {
+        return new Pools(
+                workers, new SplittableRandom(seed), Map.of(), Map.of(), Map.of(), Secrets.random(), Sessions.NONE);
+    }
+
+    /**
+     * The pools of {@code configs}. One that nothing changes for is that of this object; others have its endpoints and counters where they
+     * are the same ones.
+     *
+     * @param localZone where this node stands; null for nowhere in particular
+     * @param tls of those that are spoken to over TLS, by their names
+     */
+    public Pools next(List<PoolConfig> configs, String localZone, Map<String, ClientTls> tls) {
+        return next(configs, localZone, tls, secrets, sessions);
+    }
+
+    /**
+     * As {@link #next(List, String, Map)}, with other secrets and tables.
+     *
+     * @param nextSecrets of the cookies of pools, by their names; the others have one that is made up once and kept
+     * @param nextSessions the tables of those pools whose clients are known by one
+     */
+    public Pools next(
+            List<PoolConfig> configs,
+            String localZone,
+            Map<String, ClientTls> tls,
+            Map<String, Secrets> nextSecrets,
+            Sessions nextSessions) {
+        Map<String, Pool> pools = new LinkedHashMap<>();
+        Map<Endpoint.Identity, Endpoint> kept = new HashMap<>();
+        boolean sameClients = nextSecrets == secrets && nextSessions == sessions;
+        for (PoolConfig config : configs) {
+            Pool before = byName.get(config.name());
+            ClientTls tlsOfPool = tls.get(config.name());
+            if (before != null
+                    && (sameClients || config.affinity() == null)
+                    && before.isMadeOf(config, localZone, tlsOfPool)) {
+                before.endpoints().forEach(endpoint -> kept.put(endpoint.identity(), endpoint));
+                pools.put(config.name(), before);
+            } else {
+                Function<List<Endpoint>, Affinity> affinity =
+                        endpoints -> affinityOrNull(config, endpoints, nextSecrets, nextSessions);
+                pools.put(config.name(), next(config, localZone, tlsOfPool, affinity, kept));
+            }
+        }
+        return new Pools(workers, seeds, pools, kept, nextSecrets, ownSecrets, nextSessions);
+    }
+
+    private Affinity affinityOrNull(
+            PoolConfig config, List<Endpoint> endpoints, Map<String, Secrets> nextSecrets, Sessions nextSessions) {
+        AffinityConfig affinity = config.affinity();
+        if (affinity == null) {
+            return null;
+        }
+        if (affinity.table() != null) {
+            return TableAffinity.ofOrNull(affinity, nextSessions, config.name(), endpoints, workers);
+        }
+        Secrets ofPool = nextSecrets.getOrDefault(config.name(), ownSecrets);
+        return new CookieAffinity(affinity, ofPool, config.name(), endpoints);
+    }
+
+    private Pool next(
+            PoolConfig config,
+            String localZone,
+            ClientTls tls,
+            Function<List<Endpoint>, Affinity> affinity,
+            Map<Endpoint.Identity, Endpoint> kept) {
+        List<Endpoint> members = new ArrayList<>();
+        List<MemberPlan> plans = new ArrayList<>();
+        Map<String, Endpoint> byPlace = new HashMap<>();
+        for (ZoneConfig zone : config.zones()) {
+            for (EndpointConfig each : zone.endpoints()) {
+                Endpoint.Identity identity = identity(config, zone, each);
+                Endpoint endpoint = byPlace.computeIfAbsent(
+                        identity.nameInPool(), name -> kept.computeIfAbsent(identity, this::endpoint));
+                members.add(endpoint);
+                plans.add(plan(config, zone, each, endpoint, tls));
+            }
+        }
+        PoolPlan plan = new PoolPlan(
+                config.name(),
+                localZone,
+                config.tiers(),
+                config.slowStart(),
+                config.ejection(),
+                plans,
+                firstCheck(config.balance()));
+        Pool before = byName.get(config.name());
+        PoolCounters counters = before == null ? new PoolCounters(workers) : before.counters();
+        Pool pool = new Pool(config, tls, affinity.apply(members), counters, plan, members, workers, seeds.nextLong());
+        if (before != null) {
+            pool.replace(before);
+        }
+        return pool;
+    }
+
+    private static FirstCheck firstCheck(Balance balance) {
+        return balance.hashes() || balance == Balance.FIRST_AVAILABLE ? FirstCheck.AWAIT_TIER : FirstCheck.AWAIT;
+    }
+
+    private static Endpoint.Identity identity(PoolConfig pool, ZoneConfig zone, EndpointConfig endpoint) {
+        Endpoint.Way way = new Endpoint.Way(pool.upstream(), endpoint.serverName(), endpoint.localhost());
+        return new Endpoint.Identity(pool.name(), zone.name(), endpoint.address(), way);
+    }
+
+    private Endpoint endpoint(Endpoint.Identity identity) {
+        Endpoint existing = endpoints.get(identity);
+        return existing != null ? existing : new Endpoint(identity, workers);
+    }
+
+    private static MemberPlan plan(
+            PoolConfig pool, ZoneConfig zone, EndpointConfig config, Endpoint endpoint, ClientTls tls) {
+        HealthCheckConfig check = config.healthCheck() != null ? config.healthCheck() : pool.healthCheck();
+        return new MemberPlan(
+                endpoint.identity().nameInPool(),
+                zone.name(),
+                zone.tier(),
+                config.weight(),
+                config.state(),
+                check == null ? null : check.of(config, tls == null ? null : new CheckMaterial(tls)),
+                endpoint.passOver(),
+                endpoint.traffic());
+    }
+
+    /** The endpoints of this object that {@code next} no longer has. */
+    public List<Endpoint> missingIn(Pools next) {
+        List<Endpoint> missing = new ArrayList<>(endpoints.values());
+        missing.removeIf(endpoint -> next.endpoints.containsKey(endpoint.identity()));
+        return missing;
+    }
+
+    /** The endpoints of all pools. */
+    public List<Endpoint> endpoints() {
+        return List.copyOf(endpoints.values());
+    }
+
+    /** Errors: {@link IllegalStateException} for a name that the checked configuration cannot hold. */
+    public Pool named(String name) {
+        Pool pool = byName.get(name);
+        if (pool == null) {
+            throw new IllegalStateException("no pool " + name);
+        }
+        return pool;
+    }
+
+    public Collection<Pool> all() {
+        return byName.values();
+    }
+}

@@ -1,0 +1,342 @@
+package io.millrace.proxy.backend.upstream;
+
+import io.millrace.healthcheck.PassOver;
+import io.millrace.healthcheck.outlier.News;
+import io.millrace.healthcheck.outlier.Traffic;
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.Localhost;
+import io.millrace.proxy.config.PoolTlsConfig;
+import io.millrace.proxy.config.UpstreamConfig;
+import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.net.egress.EndpointLinks;
+import io.millrace.proxy.net.egress.LinkLease;
+import io.millrace.proxy.net.egress.LinkedUdpSocket;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.FallbackUdpLink;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.net.socket.UdpLink;
+import io.millrace.proxy.net.socket.UdpLinkHandler;
+import io.millrace.proxy.stats.tally.Tally;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One backend server of a pool: who it is, and beside it what is known of it at run time.
+ *
+ * <p>A reload keeps the object, with its counters and idle connections, as long as pool, zone and address stay. Its weight
+ * belongs to the tier that holds it, not here.
+ *
+ * <p>Threading: any thread; what takes a worker for that one only.
+ */
+public final class Endpoint {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
+
+    /**
+     * What makes two endpoints of two configurations the same one.
+     *
+     * <p>Why the way is part of it: a connection that was made in another way, as in clear text before TLS was switched on, must
+     * not be used again.
+     */
+    public record Identity(String pool, String zone, InetSocketAddress address, Way way) {
+        /** The address as in a Host field. */
+        public String hostAndPort() {
+            return IpLiteral.textWithPort(address);
+        }
+
+        /** What tells it from the others of its pool. */
+        public String nameInPool() {
+            return zone + "/" + hostAndPort();
+        }
+
+        @Override
+        public String toString() {
+            return pool + "/" + nameInPool();
+        }
+    }
+
+    /**
+     * How an endpoint is spoken to.
+     *
+     * @param hostName that its certificate must be for; null for its address, for the name that the pool says, and without TLS
+     * @param localhost whether {@code ::1} is tried when the address refuses
+     */
+    public record Way(UpstreamConfig upstream, String hostName, boolean localhost) {
+        public Way(UpstreamConfig upstream, String hostName) {
+            this(upstream, hostName, false);
+        }
+
+        public Way {
+            PoolTlsConfig tls = upstream.tls();
+            hostName = tls == null || tls.serverName() != null ? null : hostName;
+        }
+    }
+
+    private final Identity identity;
+    private final byte[] addressText;
+    private final FallbackUdpLink.Peer fallback;
+    private final PassOver passOver = new PassOver();
+    private final Outage outage = new Outage();
+    private final Traffic traffic;
+    private final Tally tally = new Tally();
+    private volatile boolean retired;
+    private volatile EndpointLinks links;
+    private final int[] timesGone;
+    private final IdleUpstreams[] idle;
+    private final BusyUpstreams[] busy;
+    private final SharedUpstreams[] shared;
+    private final SharedUpstreams[] forLongHeads;
+    private final ReservedUpstreams[] reserved;
+    private final SharedCounters sharedCounters = new SharedCounters();
+    private final LongAdder connections = new LongAdder();
+    private final LongAdder connects = new LongAdder();
+    private final LongAdder connectFailures = new LongAdder();
+    private final LongAdder exchanges = new LongAdder();
+
+    public Endpoint(Identity identity, int workers) {
+        this.identity = identity;
+        this.addressText = identity.hostAndPort().getBytes(StandardCharsets.US_ASCII);
+        this.fallback = identity.way().localhost()
+                ? new FallbackUdpLink.Peer(
+                        address(),
+                        new InetSocketAddress(Localhost.IPV6, address().getPort()))
+                : null;
+        this.traffic = new Traffic(workers);
+        this.timesGone = new int[workers];
+        this.idle = new IdleUpstreams[workers];
+        this.busy = new BusyUpstreams[workers];
+        this.shared = new SharedUpstreams[workers];
+        this.forLongHeads = new SharedUpstreams[workers];
+        this.reserved = new ReservedUpstreams[workers];
+        for (int worker = 0; worker < workers; worker++) {
+            idle[worker] = new IdleUpstreams();
+            busy[worker] = new BusyUpstreams();
+        }
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    /** Whether it is spoken to over TLS. */
+    public boolean secure() {
+        return identity.way().upstream().tls() != null;
+    }
+
+    /** Whether it is spoken to in HTTP/2, or may choose it. */
+    public boolean maySpeakHttp2() {
+        UpstreamProtocol protocol = identity.way().upstream().protocol();
+        return protocol == UpstreamProtocol.H2 || protocol == UpstreamProtocol.AUTO && secure();
+    }
+
+    public InetSocketAddress address() {
+        return identity.address();
+    }
+
+    /** Null if connections follow the default routes. */
+    public EndpointLinks linksOrNull() {
+        return links;
+    }
+
+    public void links(EndpointLinks next) {
+        links = next;
+    }
+
+    /** Whether a connection to it still takes the route that new traffic should take. Threading: the socket's worker. */
+    public boolean onCurrentLink(TcpSocket socket) {
+        LinkLease lease = LinkLease.of(socket);
+        return lease == null ? links == null : lease.reusable();
+    }
+
+    /** Where a connection goes when {@link #address} refuses it; null for all endpoints but {@code localhost}. */
+    InetSocketAddress fallbackOrNull() {
+        return fallback == null ? null : fallback.fallback();
+    }
+
+    /** Opens a UDP link to the endpoint, as {@link Sockets#connectUdp} does. */
+    public UdpLink connectUdp(Worker worker, UdpLinkHandler handler) throws IOException {
+        EndpointLinks via = links;
+        if (via != null) {
+            return LinkedUdpSocket.connect(worker, via, handler);
+        }
+        return fallback == null
+                ? Sockets.connectUdp(worker, address(), handler)
+                : FallbackUdpLink.connect(worker, fallback, handler);
+    }
+
+    /** Host and port as in a Host field. */
+    public byte[] addressText() {
+        return addressText;
+    }
+
+    /** The configuration no longer has this endpoint: its connections are not kept after their exchange. */
+    public void retire() {
+        retired = true;
+    }
+
+    public boolean retired() {
+        return retired;
+    }
+
+    /** Whether the endpoint is left out for a moment because connecting to it failed. */
+    public PassOver passOver() {
+        return passOver;
+    }
+
+    /** Whether it is DOWN, and since when it has been away. */
+    public Outage outage() {
+        return outage;
+    }
+
+    /** What live traffic saw of it. */
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    /** What has come of all that it was given. */
+    public Tally tally() {
+        return tally;
+    }
+
+    /** A connection to it came about where that is all there is to see. */
+    public void reached() {
+        if (passOver.succeeded()) {
+            outage.served();
+            LOG.debug("endpoint {} answers again", this);
+        }
+    }
+
+    /** How often {@link #abandon} was called, for those that ask before they send. Threading: {@code worker}. */
+    public int timesGone(Worker worker) {
+        return timesGone[worker.index()];
+    }
+
+    /** It answered what was sent at {@code sentNanos}. */
+    public void answered(long sentNanos) {
+        if (passOver.answered(sentNanos)) {
+            outage.served();
+            LOG.debug("endpoint {} answers again", this);
+        }
+    }
+
+    /** It cannot be reached: it is left out for a moment. */
+    public void unreachable(String phrase, long nowNanos) {
+        if (passOver.failed(nowNanos)) {
+            traffic.raise(News.PASSED_OVER);
+            LOG.debug("endpoint {} is passed over for a moment: connection {}", this, phrase);
+        }
+    }
+
+    public IdleUpstreams idle(Worker worker) {
+        return idle[worker.index()];
+    }
+
+    public BusyUpstreams busy(Worker worker) {
+        return busy[worker.index()];
+    }
+
+    /** Created on first use, since most endpoints have none. */
+    public ReservedUpstreams reserved(Worker worker) {
+        if (reserved[worker.index()] == null) {
+            reserved[worker.index()] = new ReservedUpstreams();
+        }
+        return reserved[worker.index()];
+    }
+
+    /** Made when it is asked for, since most endpoints have none. */
+    public SharedUpstreams shared(Worker worker) {
+        SharedUpstreams known = shared[worker.index()];
+        if (known == null) {
+            known = new SharedUpstreams(worker, this, false);
+            shared[worker.index()] = known;
+        }
+        return known;
+    }
+
+    /**
+     * Connections for exchanges that might cost others theirs, one at a time on each. Made when it is asked for.
+     *
+     * <p>Why apart from {@link #shared}: so neither kind can take all connections from the other.
+     */
+    public SharedUpstreams forLongHeads(Worker worker) {
+        SharedUpstreams known = forLongHeads[worker.index()];
+        if (known == null) {
+            known = new SharedUpstreams(worker, this, true);
+            forLongHeads[worker.index()] = known;
+        }
+        return known;
+    }
+
+    /**
+     * Nobody answers there any more: idle connections are closed, and what waits for an answer goes elsewhere if it may.
+     *
+     * <p>Threading: {@code worker}, whose connections these are.
+     */
+    public void abandon(Worker worker) {
+        timesGone[worker.index()]++;
+        idle(worker).closeAll();
+        reserved(worker).closeAll();
+        busy(worker).tellEndpointDown();
+        if (shared[worker.index()] != null) {
+            shared[worker.index()].onEndpointDown();
+        }
+        if (forLongHeads[worker.index()] != null) {
+            forLongHeads[worker.index()].onEndpointDown();
+        }
+    }
+
+    /**
+     * Closes connections that carry nothing, and each of the others when it carries nothing any more.
+     *
+     * <p>Threading: {@code worker}, whose connections these are.
+     */
+    public void closeIdle(Worker worker) {
+        idle(worker).closeAll();
+        reserved(worker).closeAll();
+        if (shared[worker.index()] != null) {
+            shared[worker.index()].retire();
+        }
+        if (forLongHeads[worker.index()] != null) {
+            forLongHeads[worker.index()].retire();
+        }
+    }
+
+    /** What happens on its connections of HTTP/2. */
+    public SharedCounters sharedCounters() {
+        return sharedCounters;
+    }
+
+    /** Connections to it that are open now, but for those of probes. */
+    public LongAdder connections() {
+        return connections;
+    }
+
+    /** Those of {@link #connections} that wait for the next exchange, and speak HTTP/1.1. */
+    public int idleConnections() {
+        return Arrays.stream(idle).mapToInt(IdleUpstreams::size).sum();
+    }
+
+    public LongAdder connects() {
+        return connects;
+    }
+
+    public LongAdder connectFailures() {
+        return connectFailures;
+    }
+
+    /** Exchanges and relayed TCP connections that were given to it. */
+    public LongAdder exchanges() {
+        return exchanges;
+    }
+
+    @Override
+    public String toString() {
+        return identity.toString();
+    }
+}

@@ -1,0 +1,288 @@
+package io.millrace.proxy.control.admin;
+
+import io.millrace.proxy.control.admin.Routes.Found;
+import io.millrace.proxy.traffic.http.HttpDate;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's connection: one request after the other, each complete before it is looked at. Who sends another one ahead of his answer
+ * gets that answer, and then the end of the connection (RFC 9112, section 9.3.2).
+ *
+ * <p>Threading: the loop. Limits: {@value #PATIENCE_SECONDS} s from one answer to the end of the next request, and as long for a client to
+ * take its answer; then the connection is closed, or earlier where {@link ConnectionLimit} needs its place.
+ */
+final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+
+    static final int PATIENCE_SECONDS = 30;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminConnection.class);
+
+    private static final Answer.Whole TOO_MUCH_UNSENT = Answer.of(new Problem(
+            HttpResponseStatus.SERVICE_UNAVAILABLE, "too many responses are queued for slow clients; try again later"));
+
+    private final AdminServer server;
+
+    /** What was in force when the client came, by whose TLS he is known. */
+    private final Access begun;
+
+    private final ConnectionLimit limit;
+    private ScheduledFuture<?> deadline;
+    private boolean busy;
+    private boolean ahead;
+
+    /** The fields of the request whose answer are events as they come; null for none. */
+    private HttpHeaders streaming;
+
+    AdminConnection(AdminServer server, ConnectionLimit limit) {
+        this.server = server;
+        this.begun = server.accessOrNull();
+        this.limit = limit;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext channel) {
+        next(channel);
+    }
+
+    private void next(ChannelHandlerContext channel) {
+        awaitClient(channel);
+        channel.read();
+    }
+
+    private void awaitClient(ChannelHandlerContext channel) {
+        cancelDeadline();
+        deadline = channel.executor().schedule(() -> channel.close(), PATIENCE_SECONDS, TimeUnit.SECONDS);
+        limit.awaits(channel.channel());
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext channel) {
+        cancelDeadline();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext channel, FullHttpRequest request) {
+        if (busy) {
+            ahead = true;
+            return;
+        }
+        busy = true;
+        cancelDeadline();
+        limit.awaitsNoLonger(channel.channel());
+        boolean keepAlive = HttpUtil.isKeepAlive(request);
+        try {
+            refuseMalformed(request.decoderResult());
+            Access access = server.accessOrNull();
+            access.refuseForeign(request);
+            Found found = findOrRefuse(channel, access, request);
+            Caller caller = found.route().forAll()
+                    ? new Caller(Caller.ANYBODY, "")
+                    : access.caller(request.headers(), certifiedOrNull(channel), address(channel));
+            byte[] body = ByteBufUtil.getBytes(request.content());
+            Call call = new Call(
+                    caller, found.names(), found.query(), request.headers().copy(), body);
+            server.perform(found.route(), call, answer -> answer(channel, call, answer, keepAlive));
+        } catch (Problem refused) {
+            answer(
+                    channel,
+                    Answer.of(refused),
+                    keepAlive && request.decoderResult().isSuccess());
+        }
+    }
+
+    /** Who has not shown who he is learns nothing of what there is. */
+    private Found findOrRefuse(ChannelHandlerContext channel, Access access, FullHttpRequest request) throws Problem {
+        try {
+            return server.routes().find(request);
+        } catch (Problem unknown) {
+            access.caller(request.headers(), certifiedOrNull(channel), address(channel));
+            throw unknown;
+        }
+    }
+
+    private static void refuseMalformed(DecoderResult result) throws Problem {
+        if (result.isSuccess()) {
+            return;
+        }
+        Throwable cause = result.cause();
+        if (cause instanceof TooLongHttpLineException) {
+            throw new Problem(HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is too long");
+        }
+        if (cause instanceof TooLongHttpHeaderException) {
+            throw new Problem(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "the request headers are too large");
+        }
+        throw new Problem(HttpResponseStatus.BAD_REQUEST, "not a valid HTTP/1.1 request");
+    }
+
+    private static InetSocketAddress remote(ChannelHandlerContext channel) {
+        return (InetSocketAddress) channel.channel().remoteAddress();
+    }
+
+    private static java.net.InetAddress address(ChannelHandlerContext channel) {
+        return remote(channel).getAddress();
+    }
+
+    private static String certifiedOrNull(ChannelHandlerContext channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            return tls == null
+                    ? null
+                    : tls.engine().getSession().getPeerPrincipal().getName();
+        } catch (SSLPeerUnverifiedException none) {
+            return null;
+        }
+    }
+
+    private void answer(ChannelHandlerContext channel, Call call, Answer answer, boolean keepAlive) {
+        if (answer instanceof Answer.Whole whole) {
+            boolean room = server.unsent().hasRoomFor(whole.body().length);
+            answer(channel, room ? whole : TOO_MUCH_UNSENT, keepAlive);
+        } else if (answer instanceof Answer.Buffered buffered) {
+            if (server.unsent().hasRoomFor(buffered.body().readableBytes())) {
+                ByteBuf body = buffered.body().retainedDuplicate();
+                send(
+                        channel,
+                        response(HttpResponseStatus.OK, buffered.type(), body, keepAlive && mayGoOn()),
+                        keepAlive);
+            } else {
+                answer(channel, TOO_MUCH_UNSENT, keepAlive);
+            }
+        } else if (server.events().full()) {
+            Problem full = new Problem(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "too many event stream clients (at most " + EventClients.MOST + ")");
+            answer(channel, Answer.of(full), keepAlive);
+        } else {
+            streaming = call.fields();
+            stream(channel, ((Answer.Events) answer).after());
+        }
+    }
+
+    private void answer(ChannelHandlerContext channel, Answer.Whole answer, boolean keepAlive) {
+        send(channel, response(answer, keepAlive && mayGoOn()), keepAlive);
+    }
+
+    private void send(ChannelHandlerContext channel, FullHttpResponse response, boolean keepAlive) {
+        awaitClient(channel);
+        int size = response.content().readableBytes();
+        ChannelFuture answered = channel.writeAndFlush(response);
+        server.unsent().add(size, answered);
+        answered.addListener(written -> {
+            if (written.isSuccess() && keepAlive && !ahead && mayGoOn()) {
+                busy = false;
+                next(channel);
+            } else {
+                channel.close();
+            }
+        });
+    }
+
+    static FullHttpResponse response(Answer.Whole answer, boolean keepAlive) {
+        return response(answer.status(), answer.type(), Unpooled.wrappedBuffer(answer.body()), keepAlive);
+    }
+
+    private static FullHttpResponse response(HttpResponseStatus status, String type, ByteBuf body, boolean keepAlive) {
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
+        setCommonFields(response.headers(), type);
+        HttpUtil.setContentLength(response, body.readableBytes());
+        HttpUtil.setKeepAlive(response, keepAlive);
+        if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
+            response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+        }
+        return response;
+    }
+
+    private static void setCommonFields(HttpHeaders fields, String type) {
+        fields.set(HttpHeaderNames.CONTENT_TYPE, type);
+        fields.set(HttpHeaderNames.DATE, HttpDate.now());
+        fields.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+        fields.set("x-content-type-options", "nosniff");
+        fields.set("content-security-policy", Console.POLICY);
+    }
+
+    private void stream(ChannelHandlerContext channel, String after) {
+        DefaultHttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        setCommonFields(response.headers(), "text/event-stream");
+        HttpUtil.setTransferEncodingChunked(response, true);
+        channel.write(response);
+        server.events().add(channel.channel(), after);
+        // Nothing is to come but the end.
+        channel.read();
+        endUnlessLetIn(channel);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext channel, Object event) {
+        if (event == AdminServer.ACCESS_CHANGED) {
+            endUnlessLetIn(channel);
+        } else {
+            channel.fireUserEventTriggered(event);
+        }
+    }
+
+    /** Ends a connection that may not go on, unless it has an answer under way, and events for somebody who would get none now. */
+    private void endUnlessLetIn(ChannelHandlerContext channel) {
+        if (streaming == null ? !busy && !mayGoOn() : !mayHear(channel)) {
+            // The end of TLS takes a moment, in which no request counts.
+            busy = true;
+            channel.close();
+        }
+    }
+
+    /** Whether more may be asked here: a certificate was judged by the TLS of its time. */
+    private boolean mayGoOn() {
+        Access access = server.accessOrNull();
+        return access != null
+                && Objects.equals(access.config().tls(), begun.config().tls());
+    }
+
+    private boolean mayHear(ChannelHandlerContext channel) {
+        if (!mayGoOn()) {
+            return false;
+        }
+        try {
+            server.accessOrNull().caller(streaming, certifiedOrNull(channel), address(channel));
+            return true;
+        } catch (Problem unknown) {
+            return false;
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+        // The message of a decoder's exception can quote the request, including its token.
+        LOG.debug("an admin connection failed: {}", cause.getClass().getName());
+        channel.close();
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.proxy.control.admin;
+
+import io.millrace.proxy.stats.metrics.PrometheusText;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Answers scrapes from one buffer. With thousands of endpoints a scrape has megabytes, and a new array for each would fill the old generation.
+ *
+ * <p>Threading: the {@link Work} thread, which starts a task only after the connections have retained the previous answer.
+ */
+@NullMarked
+final class Scrapes {
+    private final Consumer<ByteBuf> writer;
+    private ByteBuf buffer = newBuffer();
+
+    Scrapes(Consumer<ByteBuf> writer) {
+        this.writer = writer;
+    }
+
+    Answer next() {
+        if (buffer.refCnt() > 1) {
+            // A slow client is still reading the previous scrape.
+            buffer.release();
+            buffer = newBuffer();
+        }
+        writer.accept(buffer.clear());
+        return new Answer.Buffered(PrometheusText.CONTENT_TYPE, buffer);
+    }
+
+    /** On the heap, so that the last buffer needs no release. */
+    private static ByteBuf newBuffer() {
+        return UnpooledByteBufAllocator.DEFAULT.heapBuffer();
+    }
+}

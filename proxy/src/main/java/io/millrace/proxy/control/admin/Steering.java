@@ -1,0 +1,142 @@
+package io.millrace.proxy.control.admin;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.pool.AdminOverride;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.healthcheck.pool.AdminOverride.Scope;
+import io.millrace.proxy.config.Durations;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.decision.Delivery;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.node.Node;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The hand of an operator on endpoints and zones. Each change is a line of the log: what, who, from where, why. */
+final class Steering {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Steering.class);
+
+    private static final int MAX_REASON = 200;
+
+    private final Node node;
+
+    Steering(Node node) {
+        this.node = node;
+    }
+
+    /** What an operator wants of an endpoint or a zone. */
+    record Change(
+            @JsonPropertyDescription("ready, draining or maintenance; unchanged if missing")
+            AdminState state,
+
+            @JsonPropertyDescription("0..256, for an endpoint only; unchanged if missing")
+            Integer weight,
+
+            @JsonPropertyDescription("Reason for the log and events; may be missing")
+            String reason,
+
+            @JsonPropertyDescription("Clear the override after this time, such as 30m; never if missing")
+            String expires,
+
+            @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
+            implements Scoped {}
+
+    /** Why something is done. */
+    record Reason(
+            @JsonPropertyDescription("Reason for the log and events; may be missing")
+            String reason,
+
+            @JsonPropertyDescription(Scoped.DESCRIPTION + ". Not for a reload")
+            OverrideScope scope)
+            implements Scoped {}
+
+    /** Says what {@code call} asks for of {@code scope}. */
+    CompletableFuture<Delivery> change(Scope scope, Call call) throws Problem {
+        Change change = call.body(Change.class);
+        Duration lasting = lastingOrNull(change.expires());
+        if (change.state() == null && change.weight() == null) {
+            throw refused("nothing to change (expected: state, weight or both)");
+        }
+        if (change.weight() != null && scope.member() == null) {
+            throw refused("a zone has no weight (expected: state)");
+        }
+        if (change.weight() != null && (change.weight() < 0 || change.weight() > AdminOverride.MAX_WEIGHT)) {
+            throw refused("weight " + change.weight() + " (expected: 0.." + AdminOverride.MAX_WEIGHT + ")");
+        }
+        Origin origin = origin(call, change.reason());
+        List<AdminOverride> said = new ArrayList<>();
+        if (change.state() != null) {
+            said.add(new AdminOverride(scope, change.state(), null, origin, lasting));
+        }
+        if (change.weight() != null) {
+            said.add(new AdminOverride(scope, null, change.weight(), origin, lasting));
+        }
+        CompletableFuture<Delivery> delivery =
+                Scoped.make(() -> node.decisions().overrides().set(said, change.scope()));
+        said.forEach(Steering::log);
+        return delivery;
+    }
+
+    static Duration lastingOrNull(String expires) throws Problem {
+        Duration lasting = expires == null ? null : Durations.parseOrNull(expires, "1s", "365d");
+        if (expires != null && lasting == null) {
+            throw refused("expires (expected: a duration 1s..365d such as 30m)");
+        }
+        return lasting;
+    }
+
+    private static void log(AdminOverride override) {
+        String what = override.state() == null ? "weight " + override.weight() : Json.word(override.state());
+        String until = override.untilOrNull() == null ? "" : ", until " + override.untilOrNull();
+        LOG.info("admin: {} is {}{}, by {}", words(override.scope()), what, until, override.origin());
+    }
+
+    /** Takes back what was said of {@code scope}, so that the configuration holds again. */
+    CompletableFuture<Delivery> restore(Scope scope, Call call) throws Problem {
+        Reason body = call.body(Reason.class);
+        Origin origin = origin(call, body.reason());
+        CompletableFuture<Delivery> delivery =
+                Scoped.make(() -> node.decisions().overrides().clear(scope, origin, body.scope()));
+        LOG.info("admin: {} is as configured, by {}", words(scope), origin);
+        return delivery;
+    }
+
+    /** Returns traffic to the tiers of {@code pool} that wait for it. */
+    CompletableFuture<Delivery> failBack(String pool, Call call) throws Problem {
+        Reason body = call.body(Reason.class);
+        Origin origin = origin(call, body.reason());
+        CompletableFuture<Delivery> delivery =
+                Scoped.make(() -> node.decisions().holds().failBack(pool, origin, body.scope()));
+        LOG.info("admin: failback of pool {}, by {}", pool, origin);
+        return delivery;
+    }
+
+    /** Who does something, from where, and why. */
+    static Origin origin(Call call, String reasonOrNull) throws Problem {
+        String reason = reasonOrNull == null ? "" : reasonOrNull;
+        if (reason.length() > MAX_REASON || reason.chars().anyMatch(Character::isISOControl)) {
+            throw refused("reason (expected: one line of at most " + MAX_REASON + " characters)");
+        }
+        return new Origin(
+                call.caller().name(),
+                call.caller().address(),
+                reason,
+                WallClock.source().instant());
+    }
+
+    private static String words(Scope scope) {
+        String pool = scope.pool() == null ? "of all pools" : "of pool " + scope.pool();
+        return scope.member() == null ? "zone " + scope.zone() + " " + pool : "endpoint " + scope.member() + " " + pool;
+    }
+
+    private static Problem refused(String detail) {
+        return new Problem(HttpResponseStatus.BAD_REQUEST, detail);
+    }
+}

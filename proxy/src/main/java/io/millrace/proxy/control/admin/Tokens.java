@@ -1,0 +1,103 @@
+package io.millrace.proxy.control.admin;
+
+import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.net.tls.Loading;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Tokens by which people and programs show who they are; one a line, behind its name.
+ *
+ * <p>Threading: immutable. Limits: {@value #MOST} tokens of {@value #SHORTEST} to {@value #LONGEST} characters. Errors: no message has
+ * anything of a token in it.
+ */
+final class Tokens {
+
+    private static final int MOST = 100;
+
+    /** As hexadecimal digits, 128 bits. */
+    private static final int SHORTEST = 32;
+
+    private static final int LONGEST = 1024;
+
+    private static final Pattern LINE = Pattern.compile("([A-Za-z0-9][A-Za-z0-9._@-]{0,63})[ \\t]+([\\x21-\\x7e]+)");
+
+    private final List<Token> tokens;
+
+    private record Token(String name, byte[] digest) {}
+
+    private Tokens(List<Token> tokens) {
+        this.tokens = List.copyOf(tokens);
+    }
+
+    /** The tokens in a text; empty lines and those that begin with # count for nothing. Errors: IllegalArgumentException. */
+    static Tokens of(String text) {
+        List<Token> tokens = new ArrayList<>();
+        int number = 0;
+        for (String line : text.lines().map(String::strip).toList()) {
+            number++;
+            if (!line.isEmpty() && line.charAt(0) != '#') {
+                tokens.add(token(line, number));
+            }
+        }
+        expect(!tokens.isEmpty() && tokens.size() <= MOST, tokens.size() + " tokens (expected: 1 to " + MOST + ")");
+        return new Tokens(tokens);
+    }
+
+    private static Token token(String line, int number) {
+        Matcher parts = LINE.matcher(line);
+        expect(parts.matches(), "line " + number + " (expected: a name, a space and a token)");
+        int length = parts.group(2).length();
+        expect(
+                length >= SHORTEST && length <= LONGEST,
+                "line " + number + ": a token of " + length + " characters (expected: " + SHORTEST + " to " + LONGEST
+                        + ", as from: openssl rand -hex 32)");
+        return new Token(parts.group(1), digest(parts.group(2)));
+    }
+
+    private static void expect(boolean fine, String problem) {
+        if (!fine) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    /** The tokens in a file; null when there is a problem with it, which {@code loading} has then. */
+    static Tokens loadOrNull(FileRef file, Loading loading) {
+        byte[] text = loading.readOrNull(file);
+        if (text == null) {
+            return null;
+        }
+        loading.warnOfReaders(file, "tokens");
+        try {
+            return of(new String(text, StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            loading.refuse(file, file + ": " + e.getMessage());
+            return null;
+        }
+    }
+
+    /** Who has a token; null for nobody. Time: the same for each token, whatever is right about it. */
+    String ownerOrNull(String token) {
+        byte[] shown = digest(token);
+        String owner = null;
+        for (Token each : tokens) {
+            if (MessageDigest.isEqual(each.digest(), shown)) {
+                owner = each.name();
+            }
+        }
+        return owner;
+    }
+
+    private static byte[] digest(String token) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is part of every JDK", e);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.millrace.proxy.control.decision;
+
+import io.millrace.gtm.model.PolicyId;
+import io.millrace.healthcheck.tier.FailbackProgress;
+import io.millrace.healthcheck.tier.FailbackProgress.Phase;
+import io.millrace.sessionsync.key.Mix;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node reports about its ability to serve. Pools and DNS policies are named by {@link #id}. Times are what is
+ * left, rounded up to seconds, so that they need no common clock and the report changes at most once a second.
+ *
+ * <pre>
+ *   version 1 (1 byte), state (1), addresses (8)
+ *   count (2), then each served pool:   id (8), confirmed (1)
+ *   count (2), then each tier:          pool id (8), tier (1), parts (2), phase (1), seconds (4)
+ *   count (2), then each held policy:   id (8), proven (1), seconds (4; -1 unless its hold-down is running)
+ * </pre>
+ *
+ * A later version may append to this, and must use another topic for any other change.
+ *
+ * @param addresses a hash of its virtual addresses; 0 for none
+ * @param servedPools the pools that have an endpoint there
+ * @param confirmedPools those of them that have passed a check since a peer began to lack them
+ * @param failbacks the tiers that have lost traffic, by pool
+ */
+@NullMarked
+public record NodeCondition(
+        State state,
+        long addresses,
+        Set<Long> servedPools,
+        Set<Long> confirmedPools,
+        Map<Long, List<FailbackProgress>> failbacks,
+        Map<Long, PolicyHold> policyHolds) {
+
+    public static final NodeCondition STARTING =
+            new NodeCondition(State.UNSETTLED, 0, Set.of(), Set.of(), Map.of(), Map.of());
+
+    /** Each list is cut to this length, so that the three fit into one report. */
+    static final int MAX_ITEMS = 6_000;
+
+    private static final byte VERSION = 1;
+    private static final List<State> STATES = List.of(State.UNSETTLED, State.WITHDRAWN, State.YIELDING, State.READY);
+    private static final List<Phase> PHASES = List.of(Phase.FAILED, Phase.OPERATOR, Phase.HOLD_DOWN, Phase.RAMP);
+    private static final int HEAD_BYTES = 16;
+    private static final int ITEM_BYTES = 9 + 16 + 13;
+
+    /** Whether a node is ready, or why not. */
+    public enum State {
+        /** It is starting, cut off or returning, so its view of pools and policies counts for nothing. */
+        UNSETTLED,
+        /** It is stopping, or a drill has failed it. */
+        WITHDRAWN,
+        /** It leaves the addresses to a peer that has more of the tracked pools. */
+        YIELDING,
+        READY
+    }
+
+    /**
+     * A DNS policy that is on its backup pools.
+     *
+     * @param proven whether a node that joins should take it over
+     * @param holdDown what is left of it; null unless it is running
+     */
+    public record PolicyHold(boolean proven, @Nullable Duration holdDown) {}
+
+    public static long id(String pool) {
+        return Mix.name(pool);
+    }
+
+    static long id(PolicyId policy) {
+        return Mix.of(Mix.name(policy.service()), Mix.name(policy.policy()));
+    }
+
+    /** Whether its {@code /ready} returns 200. */
+    public boolean ready() {
+        return state == State.READY;
+    }
+
+    public boolean settled() {
+        return state != State.UNSETTLED;
+    }
+
+    /** Whether both serve the same virtual addresses, or neither has any. */
+    public boolean sharesAddressesWith(NodeCondition other) {
+        return addresses == other.addresses;
+    }
+
+    public boolean serves(String pool) {
+        return servedPools.contains(id(pool));
+    }
+
+    public boolean confirms(String pool) {
+        return confirmedPools.contains(id(pool));
+    }
+
+    /** The progress of a tier that has lost traffic; null for one that has not. */
+    public @Nullable FailbackProgress failback(String pool, int tier) {
+        return FailbackProgress.of(tier, failbacks.getOrDefault(id(pool), List.of()));
+    }
+
+    byte[] encode() {
+        List<Long> served = servedPools.stream().sorted().limit(MAX_ITEMS).toList();
+        List<Map.Entry<Long, FailbackProgress>> tiers = new TreeMap<>(failbacks)
+                .entrySet().stream()
+                        .flatMap(pool -> pool.getValue().stream().map(tier -> Map.entry(pool.getKey(), tier)))
+                        .limit(MAX_ITEMS)
+                        .toList();
+        List<Map.Entry<Long, PolicyHold>> holds =
+                new TreeMap<>(policyHolds).entrySet().stream().limit(MAX_ITEMS).toList();
+        int longest = Math.max(served.size(), Math.max(tiers.size(), holds.size()));
+        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + ITEM_BYTES * longest);
+        out.put(VERSION).put((byte) STATES.indexOf(state)).putLong(addresses).putShort((short) served.size());
+        served.forEach(pool -> out.putLong(pool).put((byte) (confirmedPools.contains(pool) ? 1 : 0)));
+        out.putShort((short) tiers.size());
+        for (Map.Entry<Long, FailbackProgress> each : tiers) {
+            FailbackProgress tier = each.getValue();
+            out.putLong(each.getKey()).put((byte) tier.tier()).putShort((short) tier.parts());
+            out.put((byte) PHASES.indexOf(tier.phase())).putInt(seconds(tier.remainingNanos()));
+        }
+        out.putShort((short) holds.size());
+        for (Map.Entry<Long, PolicyHold> each : holds) {
+            Duration holdDown = each.getValue().holdDown();
+            out.putLong(each.getKey()).put((byte) (each.getValue().proven() ? 1 : 0));
+            out.putInt(holdDown == null ? -1 : seconds(holdDown.toNanos()));
+        }
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private static int seconds(long nanos) {
+        return (int) Duration.ofNanos(nanos).plusNanos(999_999_999).toSeconds();
+    }
+
+    /** Returns null for a malformed report. */
+    static @Nullable NodeCondition decode(ByteBuffer in) {
+        try {
+            if (in.get() < VERSION) {
+                return null;
+            }
+            State state = STATES.get(in.get());
+            long addresses = in.getLong();
+            Set<Long> served = new HashSet<>();
+            Set<Long> confirmed = new HashSet<>();
+            for (int left = in.getShort(); left > 0; left--) {
+                long pool = in.getLong();
+                served.add(pool);
+                if (in.get() != 0) {
+                    confirmed.add(pool);
+                }
+            }
+            Map<Long, List<FailbackProgress>> failbacks = new HashMap<>();
+            for (int left = in.getShort(); left > 0; left--) {
+                failbacks
+                        .computeIfAbsent(in.getLong(), pool -> new ArrayList<>())
+                        .add(new FailbackProgress(
+                                in.get(), in.getShort(), PHASES.get(in.get()), TimeUnit.SECONDS.toNanos(in.getInt())));
+            }
+            Map<Long, PolicyHold> holds = new HashMap<>();
+            for (int left = in.getShort(); left > 0; left--) {
+                long policy = in.getLong();
+                boolean proven = in.get() != 0;
+                int seconds = in.getInt();
+                holds.put(policy, new PolicyHold(proven, seconds < 0 ? null : Duration.ofSeconds(seconds)));
+            }
+            return new NodeCondition(state, addresses, served, confirmed, failbacks, holds);
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.proxy.control.decision;
+
+import io.millrace.sessionsync.shared.NodeReports;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/** The {@link NodeCondition} of this node and those of the peers that it hears. Threading: any thread. */
+@NullMarked
+public final class NodeConditions {
+
+    private static final int TOPIC = 3;
+
+    /** A peer that has sent no condition within this time runs an older release. */
+    private static final long OLDER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Decisions decisions;
+    private final NodeReports reports;
+    private final PeerPresence presence;
+    private final AtomicBoolean queued = new AtomicBoolean();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /** Since when each present peer has had no condition. One that restarts has none for a moment. */
+    private final Map<String, Long> withoutConditionNanos = new HashMap<>();
+
+    private volatile NodeCondition own = NodeCondition.STARTING;
+    private volatile SortedMap<String, NodeCondition> current = new TreeMap<>();
+
+    public NodeConditions(Decisions decisions) {
+        this.decisions = decisions;
+        this.reports = decisions.shared().reports();
+        this.presence = new PeerPresence(decisions);
+        decisions.onReports(topic -> {
+            if (topic == TOPIC) {
+                decisions.executeOnce(queued, this::read);
+            }
+        });
+        publish(own);
+    }
+
+    /** By node name. Nodes of older releases send none. */
+    public SortedMap<String, NodeCondition> current() {
+        return current;
+    }
+
+    public NodeCondition own() {
+        return own;
+    }
+
+    /** Adds a listener for changes of {@link #current}. It runs under the lock of the decisions. */
+    public void listen(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    public void publish(NodeCondition next) {
+        own = next;
+        reports.publish(TOPIC, next.encode());
+    }
+
+    PeerPresence presence() {
+        return presence;
+    }
+
+    /**
+     * Whether a settled peer does not have a hold of this node. A peer of an older release counts as such, because it
+     * would have shared the hold at once.
+     */
+    boolean anyContradicts(Predicate<NodeCondition> lacksHold) {
+        return withoutConditionNanos.values().stream()
+                        .anyMatch(since -> decisions.nowNanos() - since >= OLDER_AFTER_NANOS)
+                || current.values().stream().anyMatch(peer -> peer.settled() && lacksHold.test(peer));
+    }
+
+    private void read() {
+        presence.update();
+        SortedMap<String, NodeCondition> next = new TreeMap<>();
+        reports.current(TOPIC).forEach((node, bytes) -> {
+            NodeCondition report = NodeCondition.decode(bytes);
+            if (report != null) {
+                next.put(node, report);
+            }
+        });
+        withoutConditionNanos.keySet().retainAll(presence.present());
+        presence.present().forEach(node -> withoutConditionNanos.putIfAbsent(node, decisions.nowNanos()));
+        withoutConditionNanos.keySet().removeAll(next.keySet());
+        current = Collections.unmodifiableSortedMap(next);
+        listeners.forEach(Runnable::run);
+    }
+}

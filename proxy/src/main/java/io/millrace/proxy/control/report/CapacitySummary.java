@@ -1,0 +1,27 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.feature.capacity.CapacityCheck;
+import io.millrace.proxy.feature.capacity.Prediction.Carried;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The result of the latest capacity check. */
+@NullMarked
+public record CapacitySummary(
+        @JsonPropertyDescription("Whether the rest would carry the peak demand after any one loss")
+        Carried carried,
+
+        @JsonPropertyDescription("Why not; at most 20 sentences")
+        List<String> findings) {
+    private static final int MAX_FINDINGS = 20;
+
+    static @Nullable CapacitySummary of(@Nullable CapacityCheck check) {
+        return check == null
+                ? null
+                : new CapacitySummary(
+                        check.carried(),
+                        check.problems().stream().limit(MAX_FINDINGS).toList());
+    }
+}

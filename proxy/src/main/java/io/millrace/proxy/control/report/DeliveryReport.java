@@ -1,0 +1,51 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.decision.Delivery;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** How far a change had got when its call returned. */
+@NullMarked
+public record DeliveryReport(
+        OverrideScope scope,
+
+        @JsonPropertyDescription("Whether it is in this node's state directory")
+        boolean stored,
+
+        @JsonPropertyDescription("Why it is not stored; missing if it is, or without node.state-dir") @Nullable
+        String storeProblem,
+
+        @JsonPropertyDescription("Nodes on which it is in effect, including this one")
+        List<String> confirmed,
+
+        @JsonPropertyDescription("Nodes that have not confirmed it")
+        List<UnconfirmedNode> unconfirmed) {
+
+    /** A node that has not confirmed a change. */
+    public record UnconfirmedNode(String node, Unconfirmed reason) {}
+
+    /** Why not. An unreachable or slow node gets the change later, and an older version once it is upgraded. */
+    public enum Unconfirmed {
+        TIMEOUT,
+        UNREACHABLE,
+        OLDER_VERSION
+    }
+
+    public static DeliveryReport of(Delivery delivery) {
+        List<String> confirmed = new ArrayList<>();
+        List<UnconfirmedNode> unconfirmed = new ArrayList<>();
+        delivery.nodes().forEach((node, confirmation) -> {
+            switch (confirmation) {
+                case CONFIRMED -> confirmed.add(node);
+                case PENDING -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.TIMEOUT));
+                case UNREACHABLE -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.UNREACHABLE));
+                case UNSUPPORTED -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.OLDER_VERSION));
+            }
+        });
+        return new DeliveryReport(delivery.scope(), delivery.stored(), delivery.storeProblem(), confirmed, unconfirmed);
+    }
+}

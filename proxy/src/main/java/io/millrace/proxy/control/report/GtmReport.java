@@ -1,0 +1,32 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** A summary of the traffic manager, whose size does not grow with the number of services. */
+@NullMarked
+public record GtmReport(
+        @JsonPropertyDescription("Where the DNS server listens, on UDP and TCP")
+        List<String> addresses,
+
+        int domains,
+        int addressPools,
+        int services,
+        int policies,
+        int policiesOnBackup,
+
+        @JsonPropertyDescription("DNS messages received") long queries,
+
+        @JsonPropertyDescription("Responses dropped or truncated by the rate limit")
+        long rateLimited,
+
+        @JsonPropertyDescription("Critical ones first; many of one kind are summed up in one entry")
+        List<GtmProblem> problems,
+
+        @JsonPropertyDescription("The 100 latest; /gtm/overrides lists all")
+        List<GtmOverrideReport> overrides) {
+
+    /** Something that needs an operator's attention. */
+    public record GtmProblem(boolean critical, String summary, String detail) {}
+}

@@ -1,0 +1,60 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.RouteConfig;
+import java.util.List;
+
+/** A listener. */
+public record ListenerReport(
+        String name,
+        Protocol protocol,
+        List<String> addresses,
+        List<RouteReport> routes,
+
+        @JsonPropertyDescription("Open connections or UDP flows")
+        int open,
+
+        @JsonPropertyDescription("Connections or UDP flows since startup")
+        long accepted,
+
+        @JsonPropertyDescription("Connections rejected at a limit")
+        long refused,
+
+        @JsonPropertyDescription("HTTP requests since startup")
+        long exchanges,
+
+        @JsonPropertyDescription("Requests that did not end with a backend response")
+        long failures,
+
+        @JsonPropertyDescription("Missing if there was no response in the last minute")
+        LatencyReport latency) {
+
+    /** Where traffic goes. */
+    public record RouteReport(
+            @JsonPropertyDescription("Exact or *.suffix; missing for any")
+            String host,
+
+            @JsonPropertyDescription("/x is a prefix, =/x exact; missing for any")
+            String path,
+
+            @JsonPropertyDescription("The first of pools; empty if the route responds by itself")
+            String pool,
+
+            @JsonPropertyDescription("Missing for a route without a name")
+            String name,
+
+            @JsonPropertyDescription("pool, split, redirect, respond or static")
+            String action,
+
+            List<String> pools) {
+
+        static RouteReport of(RouteConfig route) {
+            List<String> pools = route.action().pools();
+            String described = route.action().describe();
+            String action = described.substring(0, described.indexOf(':'));
+            return new RouteReport(
+                    route.host(), route.path(), pools.isEmpty() ? "" : pools.get(0), route.name(), action, pools);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.node.ReloadResult;
+import java.time.Instant;
+import java.util.List;
+
+/** What came of a reload. */
+public record ReloadReport(
+        Instant at,
+        ReloadResult.Outcome outcome,
+
+        @JsonPropertyDescription("Why the reload failed; empty if it succeeded")
+        List<String> problems) {
+
+    public static ReloadReport ofOrNull(ReloadResult resultOrNull) {
+        return resultOrNull == null
+                ? null
+                : new ReloadReport(resultOrNull.at(), resultOrNull.outcome(), resultOrNull.problems());
+    }
+}

@@ -1,0 +1,20 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.control.decision.StateDirectory;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The directory in which overrides and failback holds are stored. */
+@NullMarked
+public record StateReport(
+        String directory,
+
+        @JsonPropertyDescription("Why it cannot be written, and why its file was set aside at the start")
+        List<String> problems) {
+
+    static @Nullable StateReport of(@Nullable StateDirectory directory) {
+        return directory == null ? null : new StateReport(directory.path().toString(), directory.problems());
+    }
+}

@@ -1,0 +1,56 @@
+package io.millrace.proxy.control.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.time.Instant;
+import java.util.List;
+
+/** All in one: what a console shows. */
+public record StatusReport(
+        Instant at,
+
+        @JsonPropertyDescription("Milliseconds since startup; use the difference between two reports to compute rates")
+        long uptimeMillis,
+
+        NodeReport node,
+        List<ListenerReport> listeners,
+        List<PoolReport> pools,
+
+        @JsonPropertyDescription(
+                "One message for each pool or address pool with a health check that this node cannot run")
+        List<String> blockedChecks,
+
+        @JsonPropertyDescription("Bandwidth groups that have a listener")
+        List<BandwidthGroupReport> bandwidthGroups,
+
+        @JsonPropertyDescription("Missing for a node without links")
+        List<LinkReport> links,
+
+        @JsonPropertyDescription("Runtime overrides of the configuration")
+        List<OverrideReport> overrides,
+
+        @JsonPropertyDescription("Failback holds that are shared or stored")
+        List<HoldReport> holds,
+
+        @JsonPropertyDescription("Missing without node.state-dir")
+        StateReport state,
+
+        @JsonPropertyDescription("Latest events, oldest first")
+        List<EventReport> events,
+
+        @JsonPropertyDescription("Session tables of the pools that have one")
+        List<SessionsReport> sessions,
+
+        @JsonPropertyDescription("Missing for a node without a cluster")
+        ClusterReport cluster,
+
+        @JsonPropertyDescription("Missing for a node without a traffic manager")
+        GtmReport gtm,
+
+        @JsonPropertyDescription("Missing unless a drill runs")
+        DrillStatus drill,
+
+        @JsonPropertyDescription("Missing if no capacity is declared")
+        CapacitySummary capacity,
+
+        @JsonPropertyDescription("Missing before the first reload")
+        ReloadReport lastReload) {}

@@ -1,0 +1,76 @@
+package io.millrace.proxy.feature.capacity;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Workload;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Derives each pool's load from counters that the data path keeps anyway.
+ *
+ * <p>Threading: one thread, never a worker.
+ */
+@NullMarked
+public final class LoadSampler {
+    private record Counts(long requests, long bytesIn, long bytesOut) {
+        static final Counts NONE = new Counts(0, 0, 0);
+    }
+
+    /** By endpoint, and by a pool's counter of requests without an endpoint. Both outlive a reload that keeps them. */
+    private Map<Object, Counts> last = new HashMap<>();
+
+    private long lastNanos;
+
+    public LoadSampler(long nowNanos) {
+        lastNanos = nowNanos;
+    }
+
+    /** The loads since the last call, by pool. Idle pools are left out. */
+    public Map<String, Workload> sample(List<Pool> pools, long nowNanos) {
+        // A short interval would turn a few requests into a high rate.
+        double seconds = Math.max(1, (nowNanos - lastNanos) / 1e9);
+        Map<Object, Counts> next = new HashMap<>();
+        Map<String, Workload> loads = new HashMap<>();
+        for (Pool pool : pools) {
+            var unserved = pool.counters().unavailable();
+            long requests =
+                    since(unserved, new Counts(unserved.sum(), 0, 0), next).requests();
+            long bytesIn = 0;
+            long bytesOut = 0;
+            long connections = 0;
+            for (Endpoint endpoint : pool.endpoints()) {
+                Counts now = new Counts(
+                        endpoint.exchanges().sum(),
+                        endpoint.tally().bytesIn(),
+                        endpoint.tally().bytesOut());
+                Counts added = since(endpoint, now, next);
+                requests += added.requests();
+                bytesIn += added.bytesIn();
+                bytesOut += added.bytesOut();
+                connections += Math.max(0, endpoint.traffic().inFlight());
+            }
+            double bits = 8.0 * Math.max(bytesIn, bytesOut);
+            if (requests > 0 || connections > 0 || bits > 0) {
+                loads.put(pool.name(), new Workload(requests / seconds, (double) connections, bits / seconds));
+            }
+        }
+        last = next;
+        lastNanos = nowNanos;
+        return loads;
+    }
+
+    private Counts since(Object owner, Counts now, Map<Object, Counts> next) {
+        Counts before = last.getOrDefault(owner, Counts.NONE);
+        if (now.equals(Counts.NONE)) {
+            return Counts.NONE;
+        }
+        next.put(owner, now);
+        return new Counts(
+                now.requests() - before.requests(),
+                now.bytesIn() - before.bytesIn(),
+                now.bytesOut() - before.bytesOut());
+    }
+}

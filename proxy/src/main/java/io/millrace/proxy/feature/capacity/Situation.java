@@ -1,0 +1,32 @@
+package io.millrace.proxy.feature.capacity;
+
+import io.millrace.gtm.answer.AnswerTable;
+import io.millrace.healthcheck.pool.PoolPlan;
+import io.millrace.healthcheck.pool.PoolStatus;
+import io.millrace.proxy.backend.health.LinkHeadroom;
+import io.millrace.proxy.config.CapacityConfig;
+import io.millrace.proxy.config.PoolConfig;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a prediction starts from.
+ *
+ * @param dns null without a traffic manager
+ */
+@NullMarked
+public record Situation(
+        List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand, LinkHeadroom links) {
+    /** A situation without links. */
+    public Situation(List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand) {
+        this(pools, dns, capacity, demand, LinkHeadroom.NONE);
+    }
+
+    /**
+     * A pool with its health and overrides. All three list the same endpoints in the same order.
+     *
+     * @param config with addresses in place of host names
+     */
+    public record PoolState(PoolConfig config, PoolPlan plan, PoolStatus status) {}
+}

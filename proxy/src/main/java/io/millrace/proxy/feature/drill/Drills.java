@@ -1,0 +1,374 @@
+package io.millrace.proxy.feature.drill;
+
+import io.millrace.gtm.manager.AddressPoolDrill;
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.DrillNames;
+import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.control.decision.Decision;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.Delivery;
+import io.millrace.proxy.control.decision.DrillRecords;
+import io.millrace.proxy.control.decision.DrillRecords.Lease;
+import io.millrace.proxy.control.decision.NodeCondition;
+import io.millrace.proxy.control.decision.NodeConditions;
+import io.millrace.proxy.feature.drill.DrillEnd.Reason;
+import io.millrace.proxy.net.loop.NanoClock;
+import java.security.SecureRandom;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the drill that the leases name on this node, and ends it.
+ *
+ * <p>A timed drill ends at its end time on the wall clock, or after its duration on the monotonic clock, whichever
+ * comes first. Neither needs another node, so a wrong clock can shorten a drill but not prolong it.
+ *
+ * <p>Threading: {@link #abort} and the getters on any thread, the rest on any but a worker or the health loop. The
+ * state changes under the lock of the decisions.
+ */
+@NullMarked
+public final class Drills {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Drills.class);
+
+    private static final String TIME_IS_UP = "its time is up";
+
+    /** A flapping endpoint must not flood the alarms of a hold. */
+    private static final long ALARM_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How long a node that starts during a drill waits for the reports of its peers before it aborts the drill. */
+    private static final long PEER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /**
+     * A drill on this node.
+     *
+     * @param end null while it runs
+     * @param alarm the latest reason for which a hold would have been aborted
+     */
+    public record State(
+            Drill drill, @Nullable DrillEnd end, @Nullable String alarm) {}
+
+    /** A drill that was started or stopped, and how far that has got. */
+    public record Order(Drill drill, CompletableFuture<Delivery> delivery) {}
+
+    private record Running(
+            Drill drill, Lease lease, @Nullable Future<?> deadline, Map<Reason, Long> alarmNanos) {}
+
+    private final DrillRecords records;
+    private final NodeConditions peers;
+    private final NodeHealth health;
+    private final DrillEvents events;
+    private final List<DrillListener> listeners = new CopyOnWriteArrayList<>();
+    private Map<Lease, Optional<Drill>> parsed = Map.of();
+    private @Nullable TrafficManager manager;
+
+    /** Null until the node has its first configuration. */
+    private volatile @Nullable Config config;
+
+    private boolean awaitsPeers;
+
+    private volatile @Nullable Running running;
+    private volatile @Nullable State latest;
+
+    public Drills(DrillRecords records, NodeConditions peers, NodeHealth health) {
+        this.records = records;
+        this.peers = peers;
+        this.health = health;
+        this.events = new DrillEvents(health);
+        health.alsoTrackProblems(event -> DrillEvents.isOpenAlarm(event, running()));
+        records.follow(this::apply);
+        peers.listen(this::abortIfLastNode);
+    }
+
+    /** Add listeners before the node's decisions are opened, so that they also see a drill that resumes. */
+    public void listen(DrillListener listener) {
+        listeners.add(listener);
+    }
+
+    public @Nullable Drill running() {
+        Running now = running;
+        return now == null ? null : now.drill();
+    }
+
+    /** Whether this node must report unready: the drill fails it, and another node can take over. */
+    public boolean failsThisNode() {
+        Drill drill = running();
+        return drill != null && targetsThisNode(drill) && hasSurvivor(drill);
+    }
+
+    private boolean targetsThisNode(Drill drill) {
+        return drill.plan().nodes().contains(records.node());
+    }
+
+    private boolean hasSurvivor(Drill drill) {
+        return !NodeTargets.survivors(peers.own(), peers.current(), drill.plan().nodes(), tracked())
+                .isEmpty();
+    }
+
+    private @Nullable List<String> tracked() {
+        Config active = config;
+        return active == null ? null : active.ha().track();
+    }
+
+    private void abortIfLastNode() {
+        Drill drill = running();
+        if (drill != null && !awaitsPeers && targetsThisNode(drill) && !hasSurvivor(drill)) {
+            abort(drill.id(), Reason.REAL_FAILURE, "no ready node is left to take over from node " + records.node());
+        }
+    }
+
+    /** The nodes that a plan can name, as this node sees them now. */
+    public NodeTargets nodes() {
+        SortedMap<String, Boolean> reachable = records.otherNodes();
+        SortedMap<String, NodeCondition> reports = new TreeMap<>(peers.current());
+        if (records.inCluster()) {
+            reachable.put(records.node(), true);
+            reports.put(records.node(), peers.own());
+        }
+        return new NodeTargets(reachable, reports, tracked());
+    }
+
+    /** The running drill, or else the last one that this process ran. */
+    public @Nullable State latest() {
+        return latest;
+    }
+
+    /** Why no drill can start now; null if one can. */
+    public @Nullable String conflict() {
+        Drill other = running();
+        return other == null
+                ? null
+                : "drill " + other.plan().name() + " is running, started by "
+                        + other.origin().by() + " on node " + other.node()
+                        + " (expected: one drill at a time; `millrace drill stop` ends it)";
+    }
+
+    /** Starts a drill on all nodes. It may still lose against one that another node starts at the same time. */
+    public Order start(DrillPlan plan, boolean hold, boolean forced, Origin origin) throws DecisionRefusedException {
+        String time = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
+                .format(origin.at().atOffset(ZoneOffset.UTC));
+        String id = "%s-%06x".formatted(time, new SecureRandom().nextInt(1 << 24));
+        Drill drill = new Drill(id, plan, hold, forced, records.node(), origin);
+        return new Order(drill, records.start(id, DrillLeases.text(drill), origin, drill.endsAt(), this::conflict));
+    }
+
+    /** Stops the running drill on all nodes. Returns null if none runs. */
+    public @Nullable Order stop(Origin origin) throws DecisionRefusedException {
+        Running now = running;
+        return now == null ? null : new Order(now.drill(), records.stop(now.lease(), DrillLeases.stopping(origin)));
+    }
+
+    /** Ends this drill on all nodes if it still runs; for a hold it raises an alarm instead. Does not wait. */
+    public void abort(String id, Reason reason, String detail) {
+        records.execute(() -> {
+            Running now = running;
+            if (now == null || !now.drill().id().equals(id)) {
+                return;
+            }
+            if (now.drill().hold()) {
+                raiseAlarm(now, reason, detail);
+            } else {
+                records.end(now.lease(), DrillLeases.ending(records.node(), reason, detail));
+            }
+        });
+    }
+
+    private void raiseAlarm(Running hold, Reason reason, String detail) {
+        latest = new State(hold.drill(), null, detail);
+        long nowNanos = NanoClock.now();
+        Long lastNanos = hold.alarmNanos().get(reason);
+        if (lastNanos == null || nowNanos - lastNanos >= ALARM_GAP_NANOS) {
+            hold.alarmNanos().put(reason, nowNanos);
+            events.alarm(hold.drill(), reason, detail);
+        }
+    }
+
+    /** Applies drills to this traffic manager too; null for none. Call it before the manager answers. */
+    public void attach(@Nullable TrafficManager next) {
+        records.locked(() -> {
+            if (!Objects.equals(next, manager)) {
+                manager = next;
+                injectIntoDns(running());
+            }
+        });
+    }
+
+    /** Call it when a configuration takes effect. Other nodes may have targets that this one never had. */
+    public void onConfig(Config next) {
+        records.locked(() -> {
+            Config before = config;
+            config = next;
+            Drill drill = running();
+            if (drill != null && targetsThisNode(drill)) {
+                // Also after a reload, which may change the addresses without any news from a peer.
+                var unused = records.schedule(this::stopAwaitingPeers, PEER_WAIT_NANOS);
+            }
+            if (drill != null && before == null) {
+                // Only now are there alarms to receive the events.
+                events.started(drill);
+            } else if (drill != null && before != null) {
+                DrillNames had = new DrillNames(before, List.of(), List.of());
+                DrillNames has = new DrillNames(next, List.of(), List.of());
+                for (DrillTarget target : drill.plan().fail()) {
+                    if (had.has(target) && !has.has(target)) {
+                        abort(drill.id(), Reason.RECONFIGURED, "a reload removed " + target);
+                    }
+                }
+            }
+        });
+    }
+
+    private void stopAwaitingPeers() {
+        awaitsPeers = false;
+        abortIfLastNode();
+    }
+
+    private void apply(List<Lease> leases) {
+        if (leases.isEmpty() && running == null) {
+            return;
+        }
+        Map<Lease, Optional<Drill>> known = parsed;
+        parsed = new HashMap<>();
+        leases.forEach(
+                lease -> parsed.put(lease, known.containsKey(lease) ? known.get(lease) : DrillLeases.parse(lease)));
+        List<Drill> drills = leases.stream()
+                .flatMap(lease -> drillOf(lease).stream())
+                .filter(drill -> !expiredHere(drill))
+                .toList();
+        Drill chosen = DrillLeases.choose(drills).orElse(null);
+        Running before = running;
+        if (before != null && !before.drill().equals(chosen)) {
+            rollBack(before, endOf(before, drills.contains(before.drill()) ? chosen : null));
+        }
+        for (Lease lease : leases) {
+            Drill drill = drillOf(lease).orElse(null);
+            if (drill == null || chosen == null) {
+                continue;
+            }
+            if (drill.equals(chosen) && running == null) {
+                inject(drill, lease);
+            } else if (!drill.equals(chosen) && drill.node().equals(records.node())) {
+                // Only its own node withdraws a drill. Another one may have missed the end of the older drill.
+                endSoon(lease, Reason.SUPERSEDED, lostTo(chosen));
+            }
+        }
+    }
+
+    private Optional<Drill> drillOf(Lease lease) {
+        return parsed.getOrDefault(lease, Optional.empty());
+    }
+
+    /** A wall clock that is set back must not revive it. */
+    private boolean expiredHere(Drill drill) {
+        State last = latest;
+        DrillEnd end = last != null && last.drill().equals(drill) ? last.end() : null;
+        return end != null && end.reason() == Reason.EXPIRED;
+    }
+
+    private DrillEnd endOf(Running ended, @Nullable Drill winner) {
+        Decision tombstone = records.tombstone(ended.lease());
+        if (tombstone != null) {
+            return DrillLeases.end(tombstone);
+        }
+        if (winner != null) {
+            return DrillLeases.endHere(records.node(), Reason.SUPERSEDED, lostTo(winner));
+        }
+        if (ended.drill().node().equals(records.node())) {
+            // This clock set the end time, so it also holds for nodes whose clocks are behind.
+            endSoon(ended.lease(), Reason.EXPIRED, TIME_IS_UP);
+        }
+        return DrillLeases.endHere(records.node(), Reason.EXPIRED, TIME_IS_UP);
+    }
+
+    private static String lostTo(Drill winner) {
+        return "drill " + winner.plan().name() + " of node " + winner.node() + " takes precedence";
+    }
+
+    private void endSoon(Lease lease, Reason reason, String detail) {
+        records.execute(() -> records.end(lease, DrillLeases.ending(records.node(), reason, detail)));
+    }
+
+    private void inject(Drill drill, Lease lease) {
+        Future<?> deadline = drill.hold()
+                ? null
+                : records.schedule(
+                        () -> abort(drill.id(), Reason.EXPIRED, TIME_IS_UP),
+                        drill.plan().duration().toNanos());
+        running = new Running(drill, lease, deadline, new EnumMap<>(Reason.class));
+        latest = new State(drill, null, null);
+        boolean resumed = config == null;
+        if (!resumed) {
+            events.started(drill);
+        }
+        notifyListeners(listener -> listener.onStarted(drill, resumed));
+        health.setDrill(drill.plan(), !drill.hold(), drill.forced(), onRealFailure(drill));
+        injectIntoDns(drill);
+        awaitsPeers = resumed;
+        abortIfLastNode();
+    }
+
+    private void injectIntoDns(@Nullable Drill drill) {
+        if (manager != null) {
+            manager.setDrill(
+                    drill == null || drill.plan().addressPools().isEmpty()
+                            ? null
+                            : new AddressPoolDrill(
+                                    drill.plan().name(),
+                                    Set.copyOf(drill.plan().addressPools()),
+                                    drill.plan().depth() == DrillPlan.Depth.PROBE,
+                                    !drill.hold(),
+                                    drill.forced(),
+                                    onRealFailure(drill)));
+        }
+    }
+
+    private Consumer<String> onRealFailure(Drill drill) {
+        return detail -> abort(drill.id(), Reason.REAL_FAILURE, detail);
+    }
+
+    private void rollBack(Running ended, DrillEnd end) {
+        if (ended.deadline() != null) {
+            ended.deadline().cancel(false);
+        }
+        running = null;
+        notifyListeners(listener -> listener.onEnded(ended.drill(), end));
+        events.ended(ended.drill(), end);
+        health.endDrill();
+        injectIntoDns(null);
+        latest = new State(ended.drill(), end, null);
+    }
+
+    /** No listener can prevent a rollback. */
+    private void notifyListeners(Consumer<DrillListener> call) {
+        for (DrillListener listener : listeners) {
+            try {
+                call.accept(listener);
+            } catch (RuntimeException e) {
+                LOG.error("a drill listener failed", e);
+            }
+        }
+    }
+}

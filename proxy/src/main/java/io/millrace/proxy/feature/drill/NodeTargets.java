@@ -1,0 +1,72 @@
+package io.millrace.proxy.feature.drill;
+
+import io.millrace.proxy.control.decision.NodeCondition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster at one instant, and the rules for failing its nodes.
+ *
+ * @param reachable every known node including this one, with whether it can be reached; empty without a cluster
+ * @param reports of the reachable nodes that can run a drill of nodes, including this one
+ * @param tracked the pools of {@code ha.track}; null for its default
+ */
+@NullMarked
+public record NodeTargets(
+        SortedMap<String, Boolean> reachable,
+        SortedMap<String, NodeCondition> reports,
+        @Nullable List<String> tracked) {
+
+    public List<String> names() {
+        return List.copyOf(reachable.keySet());
+    }
+
+    /** The nodes outside {@code targets} that can take over from {@code target}. */
+    public List<String> survivors(String target, List<String> targets) {
+        NodeCondition failed = reports.get(target);
+        return failed == null ? List.of() : survivors(failed, reports, targets, tracked);
+    }
+
+    static List<String> survivors(
+            NodeCondition failed,
+            SortedMap<String, NodeCondition> reports,
+            List<String> targets,
+            @Nullable List<String> tracked) {
+        return reports.entrySet().stream()
+                .filter(node -> !targets.contains(node.getKey()))
+                .filter(node -> node.getValue().ready() && node.getValue().sharesAddressesWith(failed))
+                .filter(node -> hasBackends(node.getValue(), failed, tracked))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** A node that loses its backends yields only to a ready peer, so it stays ready while the drill fails that peer. */
+    private static boolean hasBackends(NodeCondition node, NodeCondition failed, @Nullable List<String> tracked) {
+        return tracked == null
+                ? failed.servedPools().isEmpty() || !node.servedPools().isEmpty()
+                : tracked.stream().filter(failed::serves).allMatch(node::serves);
+    }
+
+    /** Why these nodes must not be failed. {@code --force} overrides none of it. */
+    public List<String> refusals(List<String> targets) {
+        List<String> refusals = new ArrayList<>();
+        reachable.forEach((name, reached) -> {
+            if (!reached && targets.contains(name)) {
+                refusals.add("node " + name + " is unreachable, so it would not learn of the drill");
+            } else if (reached && !targets.isEmpty() && !reports.containsKey(name)) {
+                // Even if it is no target: it would ignore the whole plan, and could start a second drill.
+                refusals.add("node " + name + " is too old for a drill that fails a node (expected: this release on"
+                        + " all nodes)");
+            } else if (targets.contains(name) && survivors(name, targets).isEmpty()) {
+                refusals.add("no ready node would be left to take over from node " + name
+                        + " (expected: a ready node outside the plan with the same virtual addresses"
+                        + " and working backends)");
+            }
+        });
+        return refusals;
+    }
+}

@@ -1,0 +1,134 @@
+package io.millrace.proxy.feature.drill.report;
+
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.proxy.backend.pool.FailureCounts;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolCounters;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.egress.EndpointLinks;
+import io.millrace.proxy.net.egress.Link;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.traffic.accesslog.Ending.Side;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.l4.ConnectionFailure;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The traffic counters of a node at one instant. Reading them takes no lock.
+ *
+ * @param dnsAnswers by address pool
+ */
+@NullMarked
+record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnswers) {
+    /** Failures that a client did not cause. Requests that found no endpoint have their own counter. */
+    private static final List<String> FAILURES = Stream.concat(
+                    Stream.of(Failure.values())
+                            .filter(failure -> failure.side() != Side.DOWNSTREAM && failure != Failure.UNAVAILABLE)
+                            .map(Failure::word),
+                    Stream.of(ConnectionFailure.ENDPOINT_GONE, ConnectionFailure.STALLED)
+                            .map(ConnectionFailure::word))
+            .distinct()
+            .toList();
+
+    static Counters read(TrafficSource source, Predicate<Pool> wanted) {
+        Map<String, OfPool> pools = new LinkedHashMap<>();
+        for (Pool pool : source.pools()) {
+            if (wanted.test(pool)) {
+                pools.put(pool.name(), new OfPool(pool));
+            }
+        }
+        TrafficManager dns = source.dns();
+        return new Counters(NanoClock.now(), pools, dns == null ? Map.of() : dns.answersByPool());
+    }
+
+    /** The links of these pools. */
+    Stream<Link> links() {
+        return pools.values().stream()
+                .flatMap(counted -> counted.pool.endpoints().stream())
+                .map(Endpoint::linksOrNull)
+                .filter(Objects::nonNull)
+                .flatMap(PoolTargets::all)
+                .distinct();
+    }
+
+    /** One link to one endpoint. */
+    record Hop(Endpoint endpoint, String link) {}
+
+    /** The counters of one pool. */
+    static final class OfPool {
+        final Pool pool;
+        /** The same object for as long as the routing does not change. */
+        final Object routing;
+
+        final long failed;
+        final long retried;
+        /** Requests that never got an endpoint, less the extra attempts of those that got several. */
+        final long unassigned;
+
+        private final Map<Hop, Long> byLink = new HashMap<>();
+        private final long[] assigned;
+
+        OfPool(Pool pool) {
+            PoolCounters counters = pool.counters();
+            FailureCounts failures = counters.failures();
+            long unavailable = counters.unavailable().sum();
+            long replays = counters.replays().sum();
+            this.pool = pool;
+            routing = pool.routing();
+            failed = unavailable
+                    + failures.serverErrors().sum()
+                    + FAILURES.stream().mapToLong(failures::count).sum();
+            retried = replays + counters.connectFailovers().sum();
+            unassigned = unavailable
+                    + failures.count(Failure.QUEUE_FULL.word())
+                    + failures.count(Failure.QUEUE_TIMEOUT.word())
+                    - replays;
+            assigned = new long[pool.endpoints().size()];
+            for (int place = 0; place < assigned.length; place++) {
+                Endpoint endpoint = pool.endpoints().get(place);
+                EndpointLinks links = endpoint.linksOrNull();
+                // An endpoint that is listed twice counts at its first place.
+                if (pool.placeOf(endpoint) == place) {
+                    assigned[place] = endpoint.exchanges().sum();
+                    if (links != null) {
+                        links.forEachRequestCount((link, count) -> byLink.put(new Hop(endpoint, link.name()), count));
+                    }
+                }
+            }
+        }
+
+        /** For each link to each endpoint, the requests that it carried since an earlier reading. */
+        Map<Hop, Long> byLinkSince(OfPool earlier) {
+            Map<Hop, Long> since = new HashMap<>();
+            byLink.forEach((hop, count) -> since.put(hop, Math.max(0, count - earlier.byLink.getOrDefault(hop, 0L))));
+            return since;
+        }
+
+        /** For each endpoint, the requests that it got since an earlier reading, which may be of a replaced pool. */
+        long[] assignedSince(OfPool earlier) {
+            long[] since = new long[assigned.length];
+            if (earlier.pool.equals(pool)) {
+                Arrays.setAll(since, i -> assigned[i] - earlier.assigned[i]);
+                return since;
+            }
+            Map<Endpoint, Long> before = new HashMap<>();
+            for (int i = 0; i < earlier.assigned.length; i++) {
+                before.putIfAbsent(earlier.pool.endpoints().get(i), earlier.assigned[i]);
+            }
+            Arrays.setAll(
+                    since,
+                    i -> Math.max(
+                            0,
+                            assigned[i] - before.getOrDefault(pool.endpoints().get(i), 0L)));
+            return since;
+        }
+    }
+}

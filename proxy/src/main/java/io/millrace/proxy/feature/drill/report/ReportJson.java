@@ -1,0 +1,98 @@
+package io.millrace.proxy.feature.drill.report;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.NullMarked;
+
+/** The JSON form of stored reports and of the messages between nodes. Members that a later release adds are ignored. */
+@NullMarked
+final class ReportJson {
+    /** The largest stored report, and the largest message once it is decompressed. */
+    static final int MAX_BYTES = 4 << 20;
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .addModule(new SimpleModule()
+                    .addSerializer(Instant.class, ToStringSerializer.instance)
+                    .addDeserializer(Instant.class, new InstantReader()))
+            .build();
+
+    private ReportJson() {}
+
+    private static final class InstantReader extends JsonDeserializer<Instant> {
+        @Override
+        public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return Instant.parse(in.getText());
+        }
+    }
+
+    static byte[] write(Object value) {
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (IOException bug) {
+            throw new UncheckedIOException(bug);
+        }
+    }
+
+    static JsonNode tree(byte[] json) throws IOException {
+        return MAPPER.readTree(json);
+    }
+
+    static <T> T read(JsonNode json, Class<T> type) throws IOException {
+        for (String holder : List.of("", "/report", "/recording")) {
+            addIfMissing(json.at(holder), "failedNodes");
+            addIfMissing(json.at(holder + "/chart"), "nodes");
+        }
+        T value = MAPPER.treeToValue(json, type);
+        if (value == null) {
+            throw new IOException("no content");
+        }
+        return value;
+    }
+
+    /** Every member is required, but releases that could not fail a node did not write these lists. */
+    private static void addIfMissing(JsonNode holder, String list) {
+        if (holder instanceof ObjectNode object && !object.has(list)) {
+            object.putArray(list);
+        }
+    }
+
+    static byte[] compress(Object value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(bytes)) {
+            out.write(write(value));
+        } catch (IOException bug) {
+            throw new UncheckedIOException(bug);
+        }
+        return bytes.toByteArray();
+    }
+
+    static <T> T decompress(ByteBuffer message, Class<T> type) throws IOException {
+        byte[] bytes = new byte[message.remaining()];
+        message.duplicate().get(bytes);
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+            return read(tree(in.readNBytes(MAX_BYTES)), type);
+        }
+    }
+}

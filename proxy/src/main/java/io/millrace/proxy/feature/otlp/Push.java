@@ -1,0 +1,78 @@
+package io.millrace.proxy.feature.otlp;
+
+import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.proxy.config.OtlpConfig;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Rounds;
+import io.opentelemetry.sdk.common.CompletableResultCode;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The calls of one collector, one after the other.
+ *
+ * <p>Threading: a thread of its own. Limits: a call takes {@value #CALL_SECONDS} s at most.
+ */
+final class Push {
+
+    static final int CALL_SECONDS = 10;
+
+    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(Push.class);
+
+    /** How long the last call may take when the node stops. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Failures are logged at most this often; all of them are counted. */
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The library's own log goes to the standard error by another way; held here, since the JDK would forget how it is set. */
+    private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
+
+    static {
+        LIBRARY.setLevel(Level.OFF);
+    }
+
+    private final String what;
+    private final String host;
+    private final CallCounters calls;
+    private final Export export;
+    private final Rounds rounds;
+    private long nextLogNanos = NanoClock.now();
+
+    Push(String what, OtlpConfig to, CallCounters calls, Export export) {
+        this.what = what;
+        this.host = to.url().getHost() + EnvironmentProxy.describe(to.url());
+        this.calls = calls;
+        this.export = export;
+        this.rounds = new Rounds(
+                "millrace-otlp-" + what, to.interval().toNanos(), to.interval().toNanos(), this::call);
+        rounds.start();
+    }
+
+    private boolean call() {
+        return export.tell(this::succeeds);
+    }
+
+    /** Has the next call be made at once. */
+    void wake() {
+        rounds.wake();
+    }
+
+    /** Waits for the result of one request, a little longer than the library so as to get its reason, and counts it. */
+    private boolean succeeds(CompletableResultCode result) {
+        boolean taken = result.join(CALL_SECONDS + 2, TimeUnit.SECONDS).isSuccess();
+        (taken ? calls.taken() : calls.failed()).increment();
+        if (!taken && !rounds.ending() && NanoClock.now() - nextLogNanos >= 0) {
+            nextLogNanos = NanoClock.now() + LOG_INTERVAL_NANOS;
+            LOG.warn("the collector {} does not take {}: {}", host, what, ExportFailure.describe(result));
+        }
+        return taken;
+    }
+
+    void end() {
+        rounds.end(GRACE_NANOS);
+        export.close();
+    }
+}

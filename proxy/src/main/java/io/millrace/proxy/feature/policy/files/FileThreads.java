@@ -1,0 +1,75 @@
+package io.millrace.proxy.feature.policy.files;
+
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The threads that wait for the disk in place of the event loops. They start on demand and end when idle.
+ *
+ * <p>Threading: any. Limits: {@value #MAX_LOOKUPS} lookups, and one task at a time for each open file. Together these
+ * bound the queue, and a download that has begun is never refused its next read.
+ */
+@NullMarked
+public final class FileThreads {
+
+    private static final int THREADS = 8;
+    private static final int MAX_LOOKUPS = 32_768;
+
+    /** Bounds the memory of small files that are read and wait for a busy event loop. */
+    private static final int MAX_UNDELIVERED = 256;
+
+    private static final long IDLE_SECONDS = 10;
+
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), FileThreads::newThread);
+    private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
+    private final Semaphore undelivered = new Semaphore(MAX_UNDELIVERED);
+    private final Semaphore openFiles;
+
+    /** @param maxOpenFiles how many files may stay open for downloads */
+    public FileThreads(int maxOpenFiles) {
+        this.openFiles = new Semaphore(maxOpenFiles);
+        executor.allowCoreThreadTimeOut(true);
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "millrace-files");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Takes a place for a {@link #lookUp}, which must follow. Returns false at the limit. */
+    boolean tryReserveLookup() {
+        return lookups.tryAcquire();
+    }
+
+    /** Runs {@code task}, whose result must lead to one call of {@link #lookupDelivered}. */
+    void lookUp(Runnable task) {
+        executor.execute(() -> {
+            undelivered.acquireUninterruptibly();
+            task.run();
+        });
+    }
+
+    void lookupDelivered() {
+        undelivered.release();
+        lookups.release();
+    }
+
+    /** Takes a place for a file that stays open, which {@link #fileClosed} gives back. Returns false at the limit. */
+    boolean tryKeepFileOpen() {
+        return openFiles.tryAcquire();
+    }
+
+    void fileClosed() {
+        openFiles.release();
+    }
+
+    /** Reads or closes an open file. */
+    void execute(Runnable task) {
+        executor.execute(task);
+    }
+}

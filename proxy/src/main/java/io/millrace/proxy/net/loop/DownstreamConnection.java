@@ -1,0 +1,77 @@
+package io.millrace.proxy.net.loop;
+
+/**
+ * A client's connection as its worker knows it: it can be asked to finish, or ended.
+ *
+ * <p>Threading: its worker.
+ */
+public abstract class DownstreamConnection implements MemoryHolder {
+
+    DownstreamConnection previous;
+    DownstreamConnection next;
+
+    private final ConnectionOwner owner;
+    protected final Worker worker;
+    private final long begunNanos;
+    private boolean ended;
+
+    protected DownstreamConnection(ConnectionOwner owner, Worker worker) {
+        this.owner = owner;
+        this.worker = worker;
+        this.begunNanos = worker.coarseNanos();
+    }
+
+    public final ConnectionOwner owner() {
+        return owner;
+    }
+
+    /** Begins with an accepted socket. Returns false when it cannot, as when the loop is about to end; nothing is left then. */
+    public abstract boolean begin();
+
+    /** Ends the connection as soon as what it carries is complete; soon when it carries nothing. */
+    public abstract void drain();
+
+    /** As {@link #drain}, but only for a connection that carries requests. Others go on undisturbed. */
+    public void endKeepAlive() {}
+
+    /** Ends the connection now. */
+    public abstract void abort();
+
+    /** How it stands. */
+    public abstract ConnectionStatus status();
+
+    /** Reports nothing, so that a connection which does not override this is never shed. */
+    @Override
+    public void measure(Footprint footprint) {}
+
+    @Override
+    public void shed(HolderState state, long bytes) {
+        abort();
+    }
+
+    /** When it was accepted, or took over from another one, by {@link Worker#coarseNanos}. */
+    protected final long begunNanos() {
+        return begunNanos;
+    }
+
+    protected final long ageNanos() {
+        return worker.coarseNanos() - begunNanos;
+    }
+
+    /** The connection could not be registered with its loop, and so never had an event. */
+    public final void neverBegan() {
+        ended();
+    }
+
+    /** To be called by the subclass when nothing of the connection is left. */
+    protected final void ended() {
+        if (!ended) {
+            ended = true;
+            onEnded();
+            owner.onConnectionEnded(worker, this);
+        }
+    }
+
+    /** Called once, when the connection has ended. */
+    protected void onEnded() {}
+}

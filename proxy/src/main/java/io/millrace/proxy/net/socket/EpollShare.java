@@ -1,0 +1,158 @@
+package io.millrace.proxy.net.socket;
+
+import io.millrace.proxy.net.loop.LogBudget;
+import io.millrace.proxy.net.loop.PollRounds;
+import io.millrace.proxy.net.loop.Worker;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.unix.IovArray;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the epoll sockets of one worker share. Threading: that worker. */
+final class EpollShare implements AutoCloseable {
+
+    /** The most that one read takes: what the kernel holds for a fast sender after a round of the loop. */
+    static final int RECEIVE_BYTES = 64 * 1024;
+
+    /** Pieces that one write takes; a full send queue has fewer. */
+    private static final int PIECES_PER_WRITE = 64;
+
+    /** The length of an accepted address of IPv6, and one byte for that length. */
+    private static final int ADDRESS_BYTES = 25;
+
+    private static final int SOL_SOCKET = 1;
+
+    /** Asks how much memory a socket has and uses, in numbers of 32 bits: SK_MEMINFO_SNDBUF and SK_MEMINFO_WMEM_QUEUED among them. */
+    private static final int SO_MEMINFO = 55;
+
+    private static final int MEMORY_NUMBERS = 9;
+    private static final int MOST_TO_SEND = 3;
+    private static final int WAITING_TO_BE_SENT = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EpollShare.class);
+
+    final Worker worker;
+
+    /** The buffer that is lent to the handlers. */
+    final ByteBuf in;
+
+    final IovArray vector = new IovArray(PIECES_PER_WRITE);
+    final Pipes pipes;
+
+    /** Of all splices together. */
+    final RoundBudget splicing = new RoundBudget();
+
+    final byte[] acceptedFrom = new byte[ADDRESS_BYTES];
+
+    private final ByteBuffer memory =
+            ByteBuffer.allocateDirect(MEMORY_NUMBERS * Integer.BYTES).order(ByteOrder.nativeOrder());
+    private final ByteBuffer info = ByteBuffer.allocateDirect(TcpCounts.BYTES).order(ByteOrder.nativeOrder());
+    private final LogBudget notRegisteredLog = new LogBudget();
+    private final SocketDescriptor.Calls ipv4 = new SocketDescriptor.Calls();
+    private final SocketDescriptor.Calls ipv6 = new SocketDescriptor.Calls();
+
+    /** Of the worker's loop; known once a socket is registered. */
+    PollRounds rounds;
+
+    private EpollShare(Worker worker) {
+        this.worker = worker;
+        this.pipes = new Pipes(worker);
+        this.in = worker.allocator().directBuffer(RECEIVE_BYTES, RECEIVE_BYTES);
+    }
+
+    static EpollShare of(Worker worker) {
+        return worker.shared(EpollShare.class, EpollShare::new);
+    }
+
+    SocketDescriptor.Calls calls(boolean isIpv6) {
+        return isIpv6 ? ipv6 : ipv4;
+    }
+
+    /** Registers with the worker's loop. Errors: {@link IOException} when that fails. */
+    IoRegistration register(io.netty.channel.IoHandle handle) throws IOException {
+        Future<IoRegistration> registered = ((IoEventLoop) worker.loop()).register(handle);
+        if (!registered.isSuccess()) {
+            throw new IOException("cannot register with the event loop", registered.cause());
+        }
+        return registered.getNow();
+    }
+
+    /** Says that an accepted socket is closed since the loop cannot look after it, at a bounded rate. */
+    void tellNotRegistered(IOException cause) {
+        // A loop that is shutting down refuses every registration, which is no fault.
+        if (!worker.loop().isShuttingDown() && notRegisteredLog.tryTake(worker.coarseNanos())) {
+            LOG.warn("a connection is closed, the event loop cannot watch it: {}", cause.getMessage());
+        }
+    }
+
+    /** Receives into {@link #in}: the number of bytes, 0 when there are none now, or -1 at the end of the input. */
+    int receive(SocketDescriptor socket, int bytes) throws IOException {
+        int received;
+        if (in.hasMemoryAddress()) {
+            received = socket.calls().recvAddress(in.memoryAddress(), 0, bytes);
+        } else {
+            ByteBuffer view = in.internalNioBuffer(0, bytes);
+            received = socket.calls().recv(view, view.position(), view.limit());
+        }
+        in.setIndex(0, Math.max(received, 0));
+        return received;
+    }
+
+    /** Whether the kernel can be pointed to what {@code source} holds. */
+    static boolean isSendable(ByteBuf source) {
+        return source.hasMemoryAddress() || source.isDirect() && source.nioBufferCount() == 1;
+    }
+
+    /** A sendable copy. Ownership: the caller's. */
+    ByteBuf copy(ByteBuf source, int bytes) {
+        return worker.allocator().directBuffer(bytes, bytes).writeBytes(source, source.readerIndex(), bytes);
+    }
+
+    /** Sends from the reader index on, which stays. Returns how many bytes have left. */
+    int send(SocketDescriptor socket, ByteBuf source, int bytes) throws IOException {
+        int at = source.readerIndex();
+        if (source.hasMemoryAddress()) {
+            return socket.calls().sendAddress(source.memoryAddress(), at, at + bytes);
+        }
+        ByteBuffer view = source.internalNioBuffer(at, bytes);
+        return socket.calls().send(view, view.position(), view.limit());
+    }
+
+    /**
+     * Whether the kernel takes {@link #RECEIVE_BYTES} more for {@code socket}, or would tell of room at once: it does when a third of what it may
+     * keep is free. A kernel that does not say (before Linux 4.12) has room.
+     */
+    boolean hasRoom(SocketDescriptor socket) {
+        try {
+            socket.calls().getRawOpt(SOL_SOCKET, SO_MEMINFO, memory.clear());
+        } catch (IOException unknown) {
+            return true;
+        }
+        int waiting = memory.getInt(WAITING_TO_BE_SENT * Integer.BYTES);
+        int free = memory.getInt(MOST_TO_SEND * Integer.BYTES) - waiting;
+        return free >= RECEIVE_BYTES || free >= waiting / 2;
+    }
+
+    /** What the kernel has counted of {@code socket}; unknown for an old kernel, or a socket that has failed. */
+    TcpCounts counts(SocketDescriptor socket) {
+        try {
+            socket.calls().getRawOpt(TcpCounts.LEVEL_TCP, TcpCounts.TCP_INFO, info.clear());
+            return TcpCounts.of(info);
+        } catch (IOException unknown) {
+            return TcpCounts.UNKNOWN;
+        }
+    }
+
+    @Override
+    public void close() {
+        in.release();
+        vector.release();
+        pipes.close();
+    }
+}

@@ -1,0 +1,30 @@
+package io.millrace.proxy.net.socket;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.channels.NetworkChannel;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reads the file descriptor of a JDK socket channel, for socket options that the JDK lacks. It goes through
+ * {@code jdk.internal.misc}, which the launcher already opens for Netty.
+ */
+@NullMarked
+final class NioDescriptors {
+    static final int UNKNOWN = -1;
+
+    private NioDescriptors() {}
+
+    /** Returns {@link #UNKNOWN} if the JVM denies the access. */
+    static int of(NetworkChannel channel) {
+        try {
+            Class<?> type = Class.forName("jdk.internal.misc.Unsafe");
+            Object unsafe = type.getMethod("getUnsafe").invoke(null);
+            Method offsetOf = type.getMethod("objectFieldOffset", Field.class);
+            Object offset = offsetOf.invoke(unsafe, channel.getClass().getDeclaredField("fdVal"));
+            return (int) type.getMethod("getInt", Object.class, long.class).invoke(unsafe, channel, offset);
+        } catch (ReflectiveOperationException denied) {
+            return UNKNOWN;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.proxy.net.socket;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.nio.AbstractNioChannel;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The source address, interface and firewall mark of an outgoing TCP or UDP socket. Apply it before the socket connects.
+ *
+ * <p>The source port is left to {@code connect} (IP_BIND_ADDRESS_NO_PORT), so that one port serves many destinations.
+ *
+ * @param source null if the kernel chooses
+ * @param device null for any interface
+ * @param mark 0 for none
+ */
+@NullMarked
+public record SocketBinding(
+        @Nullable InetAddress source, @Nullable String device, int mark) {
+
+    private static final int LEVEL_IP = 0;
+    private static final int IP_BIND_ADDRESS_NO_PORT = 24;
+    private static final int LEVEL_SOCKET = 1;
+    private static final int SO_BINDTODEVICE = 25;
+    private static final int SO_MARK = 36;
+
+    /** The socket did not take the binding, for example because the address or interface is gone. */
+    public static final class Rejected extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Rejected(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    /** Applies this to a channel of any transport, registered or not. The channel then connects without a local address. */
+    public void apply(Channel channel) throws IOException {
+        if (channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket) {
+            apply(socket);
+        } else {
+            apply((NetworkChannel) ((AbstractNioChannel) channel).unsafe().ch());
+        }
+    }
+
+    public void apply(Socket socket) throws IOException {
+        try {
+            setOptions(socket);
+            if (source != null) {
+                socket.bind(new InetSocketAddress(source, 0));
+            }
+        } catch (IOException e) {
+            throw new Rejected(e);
+        }
+    }
+
+    /** Throws what applying this to a new socket throws. Nothing is sent. */
+    public void verify() throws IOException {
+        try (SocketChannel trial = SocketChannel.open()) {
+            apply(trial);
+        }
+    }
+
+    /** The JDK has none of the options. Without Netty's native library, only the source address can be set. */
+    private void apply(NetworkChannel channel) throws IOException {
+        int descriptor = Epoll.isAvailable() ? NioDescriptors.of(channel) : NioDescriptors.UNKNOWN;
+        if (descriptor != NioDescriptors.UNKNOWN) {
+            setOptions(new Socket(descriptor));
+        } else if (device != null || mark != 0) {
+            throw new IOException("needs Linux, Netty's native library and the Java options of bin/millrace");
+        }
+        try {
+            if (source != null) {
+                channel.bind(new InetSocketAddress(source, 0));
+            }
+        } catch (IOException e) {
+            throw new Rejected(e);
+        }
+    }
+
+    /** Netty reports a refused option with an unchecked exception. */
+    private void setOptions(Socket socket) throws IOException {
+        try {
+            if (mark != 0) {
+                socket.setIntOpt(LEVEL_SOCKET, SO_MARK, mark);
+            }
+            if (device != null) {
+                ByteBuffer name = ByteBuffer.wrap(device.getBytes(StandardCharsets.US_ASCII));
+                socket.setRawOpt(LEVEL_SOCKET, SO_BINDTODEVICE, name);
+            }
+            if (source != null) {
+                socket.setIntOpt(LEVEL_IP, IP_BIND_ADDRESS_NO_PORT, 1);
+            }
+        } catch (ChannelException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.millrace.proxy.net.tls;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Puts the certificates of a file into the order that TLS needs: the leaf, then the issuer of each. */
+@NullMarked
+final class ChainOrder {
+    private ChainOrder() {}
+
+    /** Returns the chain of the first certificate that matches {@code key}, or an empty list if none does. */
+    static List<X509Certificate> chainOf(PrivateKey key, List<X509Certificate> certificates) {
+        List<X509Certificate> unused = new ArrayList<>(new LinkedHashSet<>(certificates));
+        List<X509Certificate> chain = new ArrayList<>();
+        Optional<X509Certificate> next =
+                unused.stream().filter(certificate -> matches(key, certificate)).findFirst();
+        while (next.isPresent()) {
+            chain.add(next.get());
+            unused.remove(next.get());
+            next = issuerOf(next.get(), unused);
+        }
+        return List.copyOf(chain);
+    }
+
+    /** A CA can keep its name when it changes its key, so the signature decides between certificates of one name. */
+    private static Optional<X509Certificate> issuerOf(X509Certificate issued, List<X509Certificate> candidates) {
+        List<X509Certificate> named = candidates.stream()
+                .filter(candidate -> candidate.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
+                .toList();
+        return named.stream()
+                .filter(candidate -> signed(candidate, issued))
+                .findFirst()
+                .or(() -> named.stream().findFirst());
+    }
+
+    private static boolean signed(X509Certificate issuer, X509Certificate issued) {
+        try {
+            issued.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private static boolean matches(PrivateKey key, X509Certificate certificate) {
+        byte[] message = "match".getBytes(StandardCharsets.US_ASCII);
+        try {
+            Signature signature =
+                    Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+            signature.initSign(key);
+            signature.update(message);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            signature.update(message);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.millrace.proxy.net.tls;
+
+import io.millrace.proxy.config.PoolTlsConfig;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.ReferenceCountUtil;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLException;
+
+/**
+ * What the files of a pool said when they were read: whom it trusts, and what it shows of itself.
+ *
+ * <p>Threading: immutable. Ownership: as {@link ServerMaterial}.
+ *
+ * @param contexts by what they offer by ALPN, for each of {@link ClientTls.Plan#offers}
+ * @param identityOrNull null where no certificate is shown
+ * @param trustOrNull null where anybody is believed
+ */
+record ClientMaterial(
+        Map<List<String>, SslContext> contexts,
+        Identity identityOrNull,
+        Trust trustOrNull,
+        Map<Path, FileStamp> stamps) {
+
+    /** Sessions to come back by, of all endpoints together; one takes some 2 KiB outside the heap. */
+    private static final int MAX_SESSIONS = 1000;
+
+    /**
+     * What the files say now; null when they cannot be used, and then {@code loading} has problems.
+     *
+     * @param beforeOrNull what they said before, of which stays what cannot be used now; null for nothing
+     */
+    static ClientMaterial loadOrNull(ClientTls.Plan plan, ClientMaterial beforeOrNull, Loading loading) {
+        PoolTlsConfig config = plan.config();
+        Identity shown = beforeOrNull == null ? null : beforeOrNull.identityOrNull;
+        Identity identity =
+                config.certificate() == null ? null : Identity.loadOrNull(config.certificate(), shown, loading);
+        Trust trust = trustOrNull(config, beforeOrNull, loading);
+        if (config.certificate() != null && identity == null || config.verify() && trust == null) {
+            return null;
+        }
+        ClientMaterial made = madeOrNull(plan, identity, trust, loading);
+        return made == null && shown != null ? madeOrNull(plan, shown, trust, loading) : made;
+    }
+
+    private static Trust trustOrNull(PoolTlsConfig config, ClientMaterial beforeOrNull, Loading loading) {
+        if (config.ca() != null) {
+            Trust before = beforeOrNull == null ? null : beforeOrNull.trustOrNull;
+            return Trust.loadOrNull(config.ca(), null, before, loading);
+        }
+        return config.verify() ? Trust.ofSystem() : null;
+    }
+
+    private static ClientMaterial madeOrNull(
+            ClientTls.Plan plan, Identity identityOrNull, Trust trustOrNull, Loading loading) {
+        Map<List<String>, SslContext> contexts = new HashMap<>();
+        try {
+            for (List<String> offer : plan.offers()) {
+                contexts.put(offer, context(plan, identityOrNull, trustOrNull, offer));
+            }
+        } catch (SSLException | IllegalArgumentException e) {
+            contexts.values().forEach(ReferenceCountUtil::release);
+            if (identityOrNull != null) {
+                loading.refuse(identityOrNull.files(), e);
+                return null;
+            }
+            throw new IllegalStateException("a context without a certificate cannot be made", e);
+        }
+        ClientMaterial material = new ClientMaterial(contexts, identityOrNull, trustOrNull, loading.stamps());
+        ServerMaterial.CLEANER.register(material, new Release(List.copyOf(contexts.values())));
+        return material;
+    }
+
+    private static SslContext context(ClientTls.Plan plan, Identity identity, Trust trust, List<String> protocols)
+            throws SSLException {
+        PoolTlsConfig config = plan.config();
+        SslContextBuilder builder =
+                SslContextBuilder.forClient().endpointIdentificationAlgorithm(config.verify() ? "HTTPS" : null);
+        Profiles.settle(builder, config.profile(), protocols, plan.provider());
+        if (config.verify()) {
+            builder.trustManager(trust.managerFor(plan.provider()));
+        } else {
+            builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        }
+        if (identity != null) {
+            builder.keyManager(identity.key(), identity.chain());
+        }
+        SslContext context = builder.sessionCacheSize(MAX_SESSIONS).build();
+        if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+            // With no keys named, this has TLS 1.2 take tickets as well.
+            sessions.setTicketKeys();
+        }
+        return context;
+    }
+
+    private record Release(List<SslContext> contexts) implements Runnable {
+        @Override
+        public void run() {
+            contexts.forEach(ReferenceCountUtil::release);
+        }
+    }
+}

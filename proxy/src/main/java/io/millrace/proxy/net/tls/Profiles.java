@@ -1,0 +1,63 @@
+package io.millrace.proxy.net.tls;
+
+import io.millrace.proxy.config.TlsProfile;
+import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Versions, ciphers and groups of the named profiles, and what else the contexts of both sides have in common.
+ *
+ * <p>Spec: Mozilla's Server Side TLS, guideline 5.8: ciphers of TLS 1.2 with forward secrecy and authenticated encryption alone. Its DHE
+ * suites, which no client of these years needs, are left out: BoringSSL has none, and their parameters are a trap.
+ */
+final class Profiles {
+
+    /** Post-quantum first: a client that offers it with a key share gets it in one round trip. */
+    private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
+
+    private static final List<String> TLS13 =
+            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+    private static final List<String> TLS12 = List.of(
+            "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+
+    private Profiles() {}
+
+    /** @param protocols of ALPN, the preferred first; empty for none */
+    static void settle(SslContextBuilder builder, TlsProfile profile, List<String> protocols, Provider provider) {
+        builder.sslProvider(provider.netty()).protocols(versions(profile)).ciphers(ciphers(profile));
+        if (!protocols.isEmpty()) {
+            builder.applicationProtocolConfig(Alpn.config(protocols));
+        }
+        if (provider == Provider.BORINGSSL) {
+            builder.option(OpenSslContextOption.USE_TASKS, false);
+            builder.option(OpenSslContextOption.GROUPS, GROUPS);
+            // By default Netty would compress the certificate chain on the worker, anew for each handshake.
+            builder.option(
+                    OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
+                    OpenSslCertificateCompressionConfig.newBuilder().build());
+        }
+    }
+
+    static String[] versions(TlsProfile profile) {
+        return switch (profile) {
+            case MODERN -> new String[] {"TLSv1.3"};
+            case INTERMEDIATE -> new String[] {"TLSv1.3", "TLSv1.2"};
+        };
+    }
+
+    static List<String> ciphers(TlsProfile profile) {
+        return switch (profile) {
+            case MODERN -> TLS13;
+            case INTERMEDIATE -> Stream.concat(TLS13.stream(), TLS12.stream()).toList();
+        };
+    }
+}

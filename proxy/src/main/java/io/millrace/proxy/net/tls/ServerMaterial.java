@@ -1,0 +1,139 @@
+package io.millrace.proxy.net.tls;
+
+import io.millrace.proxy.config.CertificateFiles;
+import io.millrace.proxy.config.ClientAuthConfig;
+import io.millrace.proxy.net.loop.WallClock;
+import java.lang.ref.Cleaner;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/**
+ * What the files of a listener said when they were read: its certificates, ready for handshakes, and whom it trusts.
+ *
+ * <p>Threading: immutable. Ownership: its contexts live outside the heap; they are released when nobody can reach this any more,
+ * so that a worker may use what it has just looked up while another thread puts the next in its place.
+ */
+final class ServerMaterial {
+
+    /** One thread, for pools as well. */
+    static final Cleaner CLEANER = Cleaner.create();
+
+    private final List<ServerContext> contexts;
+    private final NameChoice<ServerContext> choice;
+    private final List<Lifetime> lifetimes;
+    private final Trust trust;
+    private final Map<Path, FileStamp> stamps;
+
+    private ServerMaterial(
+            List<ServerContext> contexts, Trust trust, List<Lifetime> lifetimes, Map<Path, FileStamp> stamps) {
+        this.contexts = List.copyOf(contexts);
+        this.choice = new NameChoice<>(
+                this.contexts,
+                context -> context.identity().names(),
+                context -> context.identity().curveOrNull());
+        this.lifetimes = List.copyOf(lifetimes);
+        this.trust = trust;
+        this.stamps = stamps;
+        CLEANER.register(this, new Release(this.contexts));
+    }
+
+    /**
+     * What the files say now; null when they cannot be used, and then {@code loading} has problems.
+     *
+     * @param beforeOrNull what they said before, of which stays what cannot be used now, so that one broken file holds up no other; null for
+     *     nothing
+     */
+    static ServerMaterial loadOrNull(ServerTls.Plan plan, ServerMaterial beforeOrNull, Loading loading) {
+        Trust trust = trustOrNull(plan.config().clientAuth(), beforeOrNull, loading);
+        List<CertificateFiles> files = plan.config().certificates();
+        List<Identity> before = beforeOrNull == null
+                ? Collections.nCopies(files.size(), null)
+                : beforeOrNull.contexts.stream().map(ServerContext::identity).toList();
+        List<Identity> identities = new ArrayList<>();
+        for (int i = 0; i < files.size(); i++) {
+            identities.add(Identity.loadOrNull(files.get(i), before.get(i), loading));
+        }
+        if (identities.contains(null) || trust == null && plan.config().clientAuth() != null) {
+            return null;
+        }
+        List<ServerContext> contexts = new ArrayList<>();
+        for (int i = 0; i < files.size(); i++) {
+            contexts.add(contextOrNull(plan, identities.get(i), before.get(i), trust, loading));
+        }
+        if (contexts.contains(null)) {
+            contexts.stream().filter(Objects::nonNull).forEach(ServerContext::release);
+            return null;
+        }
+        judgeStaples(contexts, loading);
+        return new ServerMaterial(
+                contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
+    }
+
+    private static List<Lifetime> lifetimes(ClientAuthConfig auth, List<ServerContext> contexts, Trust trustOrNull) {
+        Stream<Lifetime> lists = auth == null || auth.crl() == null
+                ? Stream.empty()
+                : Stream.of(Lifetime.of(auth.crl(), trustOrNull.revoked()));
+        return Stream.concat(contexts.stream().map(context -> Lifetime.of(context.identity())), lists)
+                .toList();
+    }
+
+    private static Trust trustOrNull(ClientAuthConfig auth, ServerMaterial beforeOrNull, Loading loading) {
+        Trust before = beforeOrNull == null ? null : beforeOrNull.trust;
+        return auth == null ? null : Trust.loadOrNull(auth.ca(), auth.crl(), before, loading);
+    }
+
+    /** A certificate may be sound, and yet nothing that handshakes can be made with. */
+    private static ServerContext contextOrNull(
+            ServerTls.Plan plan, Identity identity, Identity beforeOrNull, Trust trustOrNull, Loading loading) {
+        try {
+            return new ServerContext(identity, plan, trustOrNull);
+        } catch (SSLException | RuntimeException e) {
+            loading.refuse(identity.files(), e);
+            return beforeOrNull == null ? null : contextOrNull(plan, beforeOrNull, null, trustOrNull, loading);
+        }
+    }
+
+    private static void judgeStaples(List<ServerContext> contexts, Loading loading) {
+        Instant now = WallClock.source().instant();
+        contexts.stream()
+                .map(context -> context.judgeStaple(now))
+                .filter(Objects::nonNull)
+                .forEach(loading::warn);
+    }
+
+    List<ServerContext> contexts() {
+        return contexts;
+    }
+
+    NameChoice<ServerContext> choice() {
+        return choice;
+    }
+
+    List<Lifetime> lifetimes() {
+        return lifetimes;
+    }
+
+    /** Null where clients are asked for no certificates. */
+    Trust trustOrNull() {
+        return trust;
+    }
+
+    /** How the files looked before they were read. */
+    Map<Path, FileStamp> stamps() {
+        return stamps;
+    }
+
+    private record Release(List<ServerContext> contexts) implements Runnable {
+        @Override
+        public void run() {
+            contexts.forEach(ServerContext::release);
+        }
+    }
+}

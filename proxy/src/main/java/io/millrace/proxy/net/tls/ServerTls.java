@@ -1,0 +1,232 @@
+package io.millrace.proxy.net.tls;
+
+import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.UnknownNames;
+import io.netty.buffer.ByteBufAllocator;
+import java.lang.ref.Reference;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.cert.Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * TLS of one listener, as of one configuration: certificates, protocols, whom it trusts, and the keys of its tickets.
+ *
+ * <p>Threading: {@link #newEngine} and questions any; {@link #reread} and {@link #rotateTickets} one thread at a time. The files may be
+ * read again while it is in use: engines that were made before keep what they began with.
+ *
+ * <p>Limits: a ticket is of no use with another listener, nor after the rules for clients' certificates have changed: whoever comes
+ * back by a ticket was judged by the rules in force.
+ */
+public final class ServerTls {
+
+    private final Plan plan;
+    private volatile ServerMaterial material;
+    private volatile TicketKeys tickets;
+
+    /**
+     * What a listener's TLS is made from.
+     *
+     * @param protocols of ALPN, the preferred first; empty for none
+     */
+    public record Plan(TlsConfig config, List<String> protocols, Provider provider) {
+        public Plan {
+            protocols = List.copyOf(protocols);
+        }
+    }
+
+    private ServerTls(Plan plan, ServerMaterial material, TicketKeys tickets) {
+        this.plan = plan;
+        this.material = material;
+        this.tickets = tickets;
+    }
+
+    /**
+     * Reads the files; null when they cannot be used, and then {@code loading} has problems.
+     *
+     * @param beforeOrNull the same listener's as of the configuration before, whose tickets stay good where the rules for clients'
+     *     certificates have not changed
+     */
+    public static ServerTls loadOrNull(Plan plan, ServerTls beforeOrNull, long nowNanos, Loading loading) {
+        ServerMaterial material = ServerMaterial.loadOrNull(plan, null, loading);
+        if (material == null) {
+            return null;
+        }
+        ServerTls made = new ServerTls(plan, material, firstTickets(plan, material, beforeOrNull, nowNanos));
+        made.spreadTickets(material);
+        return made;
+    }
+
+    private static TicketKeys firstTickets(Plan plan, ServerMaterial material, ServerTls before, long nowNanos) {
+        if (plan.config().tickets() == null) {
+            return null;
+        }
+        long rotationNanos = plan.config().tickets().rotation().toNanos();
+        return before != null && before.tickets != null && before.judgesAs(plan, material)
+                ? before.tickets.withRotation(rotationNanos)
+                : new TicketKeys(new SecureRandom(), rotationNanos, nowNanos);
+    }
+
+    private boolean judgesAs(Plan next, ServerMaterial nextMaterial) {
+        Trust mine = material.trustOrNull();
+        Trust other = nextMaterial.trustOrNull();
+        return mine == null && other == null
+                || mine != null
+                        && other != null
+                        && mine.isSameAs(other)
+                        && plan.config().clientAuth().required()
+                                == next.config().clientAuth().required();
+    }
+
+    private void spreadTickets(ServerMaterial to) {
+        if (tickets != null) {
+            to.contexts().forEach(context -> context.ticketKeys(tickets.keys()));
+        }
+    }
+
+    public Plan plan() {
+        return plan;
+    }
+
+    /** From the first byte of a connection to the end of its handshake. */
+    public long handshakeTimeoutNanos() {
+        return plan.config().handshakeTimeout().toNanos();
+    }
+
+    /** How many handshakes may be in progress on the listener. */
+    public int maxHandshakes() {
+        return plan.config().maxHandshakes();
+    }
+
+    /** Whether a client that offers these protocols can be served; one that offers none takes what there is (RFC 7301, section 3.2). */
+    public boolean speaksOneOf(List<String> offered) {
+        return offered.isEmpty()
+                || plan.protocols().isEmpty()
+                || offered.stream().anyMatch(plan.protocols()::contains);
+    }
+
+    /**
+     * An engine with the certificate for a client; null when there is none and such names are refused, which the client is told
+     * by the alert unrecognized_name.
+     *
+     * <p>Ownership: the engine is the caller's, who releases it where it is reference-counted.
+     *
+     * @param serverNameOrNull what the client asks for, in lower case; null for no name
+     * @param ecdsa the curves on which the client takes certificates with ECDSA keys
+     */
+    public SSLEngine newEngineOrNull(ByteBufAllocator allocator, String serverNameOrNull, Set<EcCurve> ecdsa) {
+        ServerMaterial current = material;
+        ServerContext context = choiceOrNull(current, serverNameOrNull, ecdsa);
+        SSLEngine engine = context == null ? null : context.newEngine(allocator);
+        Reference.reachabilityFence(current);
+        return engine;
+    }
+
+    private ServerContext choiceOrNull(ServerMaterial current, String serverNameOrNull, Set<EcCurve> ecdsa) {
+        ServerContext named = serverNameOrNull == null ? null : current.choice().namedOrNull(serverNameOrNull, ecdsa);
+        if (named != null) {
+            return named;
+        }
+        boolean refused = serverNameOrNull != null && plan.config().unknownNames() == UnknownNames.REFUSE;
+        return refused ? null : current.choice().first(ecdsa);
+    }
+
+    /**
+     * Whether a request for {@code host} may come on a connection that asked for {@code serverNameOrNull}; answered with 421 if not.
+     *
+     * <p>Where names that no certificate is for are refused, or clients are asked for certificates, a connection is for what its
+     * handshake was for: a request for another name must not slip in behind it. It may where both would have been given the same
+     * certificate, as when a browser uses one connection for several hosts of it (RFC 9113, section 9.1.1). Elsewhere all is for all.
+     *
+     * @param host in lower case, without port
+     */
+    public boolean covers(String serverNameOrNull, String host) {
+        if (!bindsToName() || host.equals(serverNameOrNull)) {
+            return true;
+        }
+        ServerMaterial current = material;
+        ServerContext asked = choiceOrNull(current, serverNameOrNull, EcCurve.ALL);
+        ServerContext wanted = choiceOrNull(current, host, EcCurve.ALL);
+        return wanted != null && asked == wanted;
+    }
+
+    /** Whether a connection is for the name alone that its handshake was for. */
+    boolean bindsToName() {
+        return plan.config().clientAuth() != null || plan.config().unknownNames() == UnknownNames.REFUSE;
+    }
+
+    /** Whether clients are asked for certificates. */
+    public boolean asksForCertificates() {
+        return plan.config().clientAuth() != null;
+    }
+
+    /** Whether the lists of revoked certificates in force still tell of a client's; always where there are none. See {@link Trust#tellsOf}. */
+    boolean listsTellOf(Certificate[] chain, Instant now) {
+        return material.trustOrNull().tellsOf(chain, now);
+    }
+
+    /** How long the certificates in force are good, in the order of the configuration, then the lists of revoked ones. */
+    public List<Lifetime> lifetimes() {
+        return material.lifetimes();
+    }
+
+    /** The certificates in force. */
+    List<Identity> identities() {
+        return material.contexts().stream().map(ServerContext::identity).toList();
+    }
+
+    /** How the files of what is in force looked before they were read. */
+    Map<Path, FileStamp> stamps() {
+        return material.stamps();
+    }
+
+    /**
+     * Reads the files again, and puts what they say in force for connections to come.
+     *
+     * <p>Errors: problems in {@code loading}, each of a file whose last good content stays in force.
+     */
+    void reread(long nowNanos, Loading loading) {
+        ServerMaterial next = ServerMaterial.loadOrNull(plan, material, loading);
+        if (next != null) {
+            tickets = firstTickets(plan, next, this, nowNanos);
+            spreadTickets(next);
+            material = next;
+        }
+    }
+
+    /** How many certificates have an authority's answer that is not stapled, since it is not good. */
+    int unstapled() {
+        return (int) material.contexts().stream()
+                .filter(context -> context.identity().stapleOrNull() != null && !context.staples())
+                .count();
+    }
+
+    /**
+     * Judges the authorities' answers anew.
+     *
+     * @return what is wrong with those that were stapled until now, and are not any more
+     */
+    List<String> judgeStaples(Instant now) {
+        List<String> refusals = new ArrayList<>();
+        for (ServerContext context : material.contexts()) {
+            boolean stapled = context.staples();
+            String refusal = context.judgeStaple(now);
+            if (stapled && refusal != null) {
+                refusals.add(refusal);
+            }
+        }
+        return refusals;
+    }
+
+    /** Makes a new key for tickets when it is time. */
+    void rotateTickets(long nowNanos) {
+        if (tickets != null && tickets.rotate(nowNanos)) {
+            spreadTickets(material);
+        }
+    }
+}

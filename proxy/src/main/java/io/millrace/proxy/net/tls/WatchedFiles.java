@@ -1,0 +1,42 @@
+package io.millrace.proxy.net.tls;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The files of one listener or pool as they looked when somebody last acted on them.
+ *
+ * <p>Why twice: programs write the new certificate and its key one after the other. Only when two looks in a row have seen the
+ * same, it is taken for finished; what is written in place and still grows is left alone.
+ */
+final class WatchedFiles {
+
+    private Map<Path, FileStamp> acted;
+    private Map<Path, FileStamp> seen;
+
+    /** @param stamps of the files as they are in force */
+    WatchedFiles(Map<Path, FileStamp> stamps) {
+        this.acted = stamps;
+        this.seen = stamps;
+    }
+
+    Map<Path, FileStamp> stampsNow() {
+        Map<Path, FileStamp> now = new LinkedHashMap<>();
+        acted.keySet().forEach(file -> now.put(file, FileStamp.of(file)));
+        return now;
+    }
+
+    /** Whether the files are others than those last acted upon, and have stayed as they are since the look before. */
+    boolean isDue(Map<Path, FileStamp> now) {
+        boolean settled = now.equals(seen);
+        seen = now;
+        return settled && !now.equals(acted);
+    }
+
+    /** What is seen now has been read, with whatever outcome; it is not read again before it changes. */
+    void acted(Map<Path, FileStamp> now) {
+        acted = now;
+        seen = now;
+    }
+}

@@ -1,7 +1,0 @@
-package io.millrace.proxy.policy;
-
-import org.jspecify.annotations.NullMarked;
-
-/** What a route does with a request that its filters let through. */
-@NullMarked
-public sealed interface Action permits ProxyAction, LocalAction {}

@@ -1,6 +1,0 @@
-/**
- * The {@code static} action: serves the files of a directory. The entry type is {@link
- * io.millrace.proxy.policy.files.StaticFiles}. Requests are parsed on their event loop; every file system call runs on a
- * thread of {@link io.millrace.proxy.policy.files.FileThreads}.
- */
-package io.millrace.proxy.policy.files;

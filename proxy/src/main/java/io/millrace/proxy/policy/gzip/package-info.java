@@ -1,5 +1,0 @@
-/**
- * The {@code compression} policy. The entry type is {@link io.millrace.proxy.policy.gzip.Compression}. All of it runs on
- * the event loop of the response.
- */
-package io.millrace.proxy.policy.gzip;

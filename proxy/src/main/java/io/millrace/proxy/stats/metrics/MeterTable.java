@@ -1,0 +1,102 @@
+package io.millrace.proxy.stats.metrics;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.cumulative.CumulativeFunctionCounter;
+import io.micrometer.core.instrument.internal.DefaultGauge;
+import io.micrometer.core.instrument.internal.DefaultMeter;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Tally;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The same meters for each of many objects: a column for each meter and a row for each object.
+ *
+ * <p>A registered meter takes about 350 bytes and an endpoint has 33. A table stores each definition once, and only the labels of each row.
+ * Add all columns before the table is shared; rows may be replaced at any time.
+ */
+@NullMarked
+public final class MeterTable<T> {
+    private final Function<T, Tags> labels;
+    private final List<Column<T>> columns = new ArrayList<>();
+    private volatile List<Row<T>> rows = List.of();
+
+    /** One meter of every row. Its id has the labels that it adds to the row's. */
+    sealed interface Column<T> {
+        Meter.Id id();
+
+        Meter meter(Meter.Id id, T subject);
+    }
+
+    record ValueColumn<T>(Meter.Id id, ToDoubleFunction<T> value) implements Column<T> {
+        @Override
+        public Meter meter(Meter.Id id, T subject) {
+            return id.getType() == Meter.Type.COUNTER
+                    ? new CumulativeFunctionCounter<>(id, subject, value)
+                    : new DefaultGauge<>(id, subject, value);
+        }
+    }
+
+    record HistogramColumn<T>(Meter.Id id, Function<T, Tally> tally, Phase phase) implements Column<T> {
+        @Override
+        public Meter meter(Meter.Id id, T subject) {
+            return new DefaultMeter(id, Meter.Type.TIMER, new Timed(tally.apply(subject), phase));
+        }
+    }
+
+    record Row<T>(T subject, Labels labels) {}
+
+    /** @param labels gives the same label names for every object */
+    public MeterTable(Function<T, Tags> labels) {
+        this.labels = labels;
+    }
+
+    public void gauge(String name, String help, ToDoubleFunction<T> value) {
+        gauge(name, help, Tags.empty(), value);
+    }
+
+    public void gauge(String name, String help, Tags extra, ToDoubleFunction<T> value) {
+        columns.add(new ValueColumn<>(new Meter.Id(name, extra, null, help, Meter.Type.GAUGE), value));
+    }
+
+    public void counter(String name, String help, ToDoubleFunction<T> value) {
+        counter(name, help, Tags.empty(), value);
+    }
+
+    public void counter(String name, String help, Tags extra, ToDoubleFunction<T> value) {
+        columns.add(new ValueColumn<>(new Meter.Id(name, extra, null, help, Meter.Type.COUNTER), value));
+    }
+
+    public void histogram(String name, String help, Function<T, Tally> tally, Phase phase) {
+        columns.add(
+                new HistogramColumn<>(new Meter.Id(name, Tags.empty(), null, help, Meter.Type.TIMER), tally, phase));
+    }
+
+    /** Replaces all rows. The objects' labels must differ. */
+    public void setRows(Collection<T> subjects) {
+        rows = subjects.stream()
+                .map(subject -> new Row<>(subject, Labels.of(labels.apply(subject))))
+                .toList();
+    }
+
+    List<Column<T>> columns() {
+        return columns;
+    }
+
+    List<Row<T>> rows() {
+        return rows;
+    }
+
+    /** Creates a Micrometer meter for every cell. */
+    void addMetersTo(List<Meter> meters) {
+        for (Row<T> row : rows) {
+            Tags tags = labels.apply(row.subject());
+            columns.forEach(column -> meters.add(column.meter(column.id().withTags(tags), row.subject())));
+        }
+    }
+}

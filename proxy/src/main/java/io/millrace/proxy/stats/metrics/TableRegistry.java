@@ -1,0 +1,34 @@
+package io.millrace.proxy.stats.metrics;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.NullMarked;
+
+/** A registry that also holds {@link MeterTable}s. A scrape reads the tables directly; other readers get meters created on demand. */
+@NullMarked
+public final class TableRegistry extends SimpleMeterRegistry {
+    private final List<MeterTable<?>> tables = new CopyOnWriteArrayList<>();
+
+    public void add(MeterTable<?> table) {
+        tables.add(table);
+    }
+
+    @Override
+    public List<Meter> getMeters() {
+        List<Meter> meters = new ArrayList<>(registered());
+        tables.forEach(table -> table.addMetersTo(meters));
+        return meters;
+    }
+
+    /** The meters outside the tables. */
+    List<Meter> registered() {
+        return super.getMeters();
+    }
+
+    List<MeterTable<?>> tables() {
+        return tables;
+    }
+}

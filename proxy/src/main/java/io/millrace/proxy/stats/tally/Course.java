@@ -1,0 +1,207 @@
+package io.millrace.proxy.stats.tally;
+
+/**
+ * The course of one exchange or connection: when each phase began, what was answered, and how many bytes went where.
+ *
+ * <pre>
+ *   arrived ─request─> begun ─queue─> connecting ─connect─> found ─response─> answered ─data─> ended
+ * </pre>
+ *
+ * <p>Threading: one worker. Time: of the monotonic clock, in nanoseconds. Ownership: reused by who has it, from {@link #begin} to
+ * {@link #begin}.
+ */
+public final class Course {
+
+    /**
+     * After how many bytes one that goes on is told of, 1 MiB: a download of hours shows while it lasts, and a short one pays for a single
+     * report.
+     */
+    private static final long REPORTED_EACH_BYTES = 1 << 20;
+
+    private static final long NOT_REACHED = Long.MIN_VALUE;
+
+    private Tally route;
+    private Tally endpoint;
+    private int status;
+    private int retries;
+    private long bytesIn;
+    private long bytesOut;
+    private long reportedIn;
+    private long reportedOut;
+    private long arrivedNanos;
+    private long begunNanos;
+    private long connectNanos;
+    private long foundNanos;
+    private long sentNanos;
+    private long answeredNanos;
+    private long endedNanos;
+
+    /**
+     * Begins with nothing known but the way that it came.
+     *
+     * @param by of the route
+     * @param arrived when its first byte was there
+     */
+    public void begin(Tally by, long arrived, long nowNanos) {
+        route = by;
+        endpoint = null;
+        status = 0;
+        retries = 0;
+        bytesIn = 0;
+        bytesOut = 0;
+        reportedIn = 0;
+        reportedOut = 0;
+        arrivedNanos = arrived;
+        begunNanos = nowNanos;
+        connectNanos = NOT_REACHED;
+        foundNanos = NOT_REACHED;
+        answeredNanos = NOT_REACHED;
+    }
+
+    /** A connection to an endpoint is begun. */
+    public void connecting(Tally to, long nowNanos) {
+        endpoint = to;
+        connectNanos = nowNanos;
+    }
+
+    /** A connection to the endpoint is there: one at rest, or the one that was begun last. */
+    public void found(Tally at, long nowNanos) {
+        if (at != endpoint || connectNanos == NOT_REACHED) {
+            connectNanos = nowNanos;
+        }
+        endpoint = at;
+        foundNanos = nowNanos;
+    }
+
+    /**
+     * The head of the answer is there.
+     *
+     * @param sent since when the endpoint had all that it needs to answer
+     */
+    public void answered(int answerStatus, long sent, long nowNanos) {
+        status = answerStatus;
+        sentNanos = sent;
+        answeredNanos = nowNanos;
+    }
+
+    /** What the client is told by this node itself, if anything. */
+    public void toldInstead(int ownStatus) {
+        status = ownStatus;
+    }
+
+    public void received(long bytes) {
+        bytesIn += bytes;
+    }
+
+    public void sent(long bytes) {
+        bytesOut += bytes;
+    }
+
+    /** It begins once more, elsewhere or over another connection. */
+    public void retried() {
+        retries++;
+        status = 0;
+        answeredNanos = NOT_REACHED;
+        connectNanos = NOT_REACHED;
+        foundNanos = NOT_REACHED;
+    }
+
+    public void end(long nowNanos) {
+        endedNanos = nowNanos;
+    }
+
+    // ---- what is known of it
+
+    public int status() {
+        return status;
+    }
+
+    public int retries() {
+        return retries;
+    }
+
+    public long bytesIn() {
+        return bytesIn;
+    }
+
+    public long bytesOut() {
+        return bytesOut;
+    }
+
+    public long totalNanos() {
+        return endedNanos - arrivedNanos;
+    }
+
+    public long requestNanos() {
+        return begunNanos - arrivedNanos;
+    }
+
+    /** Negative for a phase that was not reached, as in the following. */
+    public long queueNanos() {
+        return connectNanos == NOT_REACHED ? -1 : connectNanos - begunNanos;
+    }
+
+    public long connectNanos() {
+        return foundNanos == NOT_REACHED ? -1 : foundNanos - connectNanos;
+    }
+
+    public long responseNanos() {
+        return answeredNanos == NOT_REACHED || foundNanos == NOT_REACHED ? -1 : answeredNanos - foundNanos;
+    }
+
+    public long dataNanos() {
+        return answeredNanos == NOT_REACHED ? -1 : endedNanos - answeredNanos;
+    }
+
+    // ---- for a report
+
+    Tally route() {
+        return route;
+    }
+
+    /** The endpoint that had it last; null where none had. */
+    Tally endpointOrNull() {
+        return foundNanos == NOT_REACHED ? null : endpoint;
+    }
+
+    boolean answered() {
+        return answeredNanos != NOT_REACHED;
+    }
+
+    /** Since the request was complete here; negative without an answer, as in the following. */
+    long answerNanos() {
+        return answered() ? answeredNanos - begunNanos : -1;
+    }
+
+    /** Since it was complete there. */
+    long endpointAnswerNanos() {
+        return answered() ? answeredNanos - sentNanos : -1;
+    }
+
+    long servedNanos() {
+        return endedNanos - begunNanos;
+    }
+
+    /** How long the endpoint has had it. */
+    long endpointNanos() {
+        return endedNanos - foundNanos;
+    }
+
+    /** Whether so much has moved since the last report that there should be one. */
+    boolean reportDue() {
+        return bytesIn + bytesOut - reportedIn - reportedOut >= REPORTED_EACH_BYTES;
+    }
+
+    long unreportedIn() {
+        return bytesIn - reportedIn;
+    }
+
+    long unreportedOut() {
+        return bytesOut - reportedOut;
+    }
+
+    void bytesReported() {
+        reportedIn = bytesIn;
+        reportedOut = bytesOut;
+    }
+}

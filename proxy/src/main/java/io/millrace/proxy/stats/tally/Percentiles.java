@@ -1,0 +1,63 @@
+package io.millrace.proxy.stats.tally;
+
+import java.util.Arrays;
+import java.util.function.IntToLongFunction;
+
+/**
+ * Latencies of the last minute by rank, over one or more tallies.
+ *
+ * <p>Threading: that of who has it. Limits: within 1 % from 8 µs to 2 h 19 min; takes 15 KiB, so that who needs many had better use one again.
+ */
+public final class Percentiles {
+
+    private final long[] counts = new long[Scale.BUCKETS];
+
+    /** Adds what {@code tally} has of the last minute before {@code nowNanos}. */
+    public Percentiles add(Tally tally, Phase phase, long nowNanos) {
+        tally.addLastMinuteTo(counts, phase, nowNanos);
+        return this;
+    }
+
+    /** Begins again with nothing. */
+    public void clear() {
+        Arrays.fill(counts, 0);
+    }
+
+    /** How much time that covers, where counting began at {@code sinceNanos}: at most a minute. */
+    public static long coveredNanos(long sinceNanos, long nowNanos) {
+        return Latency.coveredNanos(sinceNanos, nowNanos);
+    }
+
+    /** How many latencies there are. */
+    public long total() {
+        long total = 0;
+        for (long count : counts) {
+            total += count;
+        }
+        return total;
+    }
+
+    /**
+     * The latency that so many of a thousand do not exceed; 0 when there is none.
+     *
+     * @param permille from 1 to 1000
+     */
+    public long nanosAt(int permille) {
+        return nanosAt(permille, total(), 0, bucket -> counts[bucket]);
+    }
+
+    /** @param count how many of {@code total} are in {@code firstBucket} of {@link Scale}, asked for as 0, and in those behind it */
+    static long nanosAt(int permille, long total, int firstBucket, IntToLongFunction count) {
+        if (total == 0) {
+            return 0;
+        }
+        long rank = (total * permille + 999) / 1000;
+        int index = 0;
+        long seen = count.applyAsLong(0);
+        while (seen < rank) {
+            index++;
+            seen += count.applyAsLong(index);
+        }
+        return Scale.nanosOf(firstBucket + index);
+    }
+}

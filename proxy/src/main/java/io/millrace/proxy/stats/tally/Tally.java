@@ -1,0 +1,117 @@
+package io.millrace.proxy.stats.tally;
+
+/**
+ * What has come of all that went one way: by one route of a listener, or through one endpoint.
+ *
+ * <p>Threading: any thread but a worker, which may have to wait. What ended lately is in it once {@link Ledger#addUp} has returned.
+ * <br>Limits: 0.8 KiB, and up to 15 KiB for each phase that was ever timed.
+ */
+public final class Tally {
+
+    /** Groups of answers: by the first digit of the status, where more than 5 is 5, and 0 for those that were none. */
+    public static final int GROUPS = 6;
+
+    /**
+     * Guards all tallies, so that who adds up thousands of reports takes it once, not several times for each. Whoever has it lets go within
+     * some milliseconds.
+     */
+    static final Object GUARD = new Object();
+
+    private final long[] answers = new long[GROUPS];
+    private final Latency connect = new Latency();
+    private final Latency answer = new Latency();
+    private final Latency total = new Latency();
+    private long retries;
+    private long bytesIn;
+    private long bytesOut;
+
+    /** Threading: who has {@link #GUARD}. */
+    void ended(int status, int againCount, long answerNanos, long totalNanos, long nowNanos) {
+        answers[Math.min(status / 100, GROUPS - 1)]++;
+        retries += againCount;
+        if (answerNanos >= 0) {
+            answer.add(answerNanos, nowNanos);
+        }
+        total.add(totalNanos, nowNanos);
+    }
+
+    /** Threading: who has {@link #GUARD}. */
+    void moved(long in, long out) {
+        bytesIn += in;
+        bytesOut += out;
+    }
+
+    /** Something took so long. */
+    public void timed(Phase phase, long nanos, long nowNanos) {
+        synchronized (GUARD) {
+            latency(phase).add(nanos, nowNanos);
+        }
+    }
+
+    private Latency latency(Phase phase) {
+        return switch (phase) {
+            case CONNECT -> connect;
+            case ANSWER -> answer;
+            case TOTAL -> total;
+        };
+    }
+
+    /** @param group the first digit of the status; 0 for what ended without an answer */
+    public long answers(int group) {
+        synchronized (GUARD) {
+            return answers[group];
+        }
+    }
+
+    /** All that has ended. */
+    public long ended() {
+        synchronized (GUARD) {
+            long ended = 0;
+            for (long each : answers) {
+                ended += each;
+            }
+            return ended;
+        }
+    }
+
+    /** How often something was sent or connected once more. */
+    public long retries() {
+        synchronized (GUARD) {
+            return retries;
+        }
+    }
+
+    /** Bytes from the client's side. */
+    public long bytesIn() {
+        synchronized (GUARD) {
+            return bytesIn;
+        }
+    }
+
+    /** Bytes to the client's side. */
+    public long bytesOut() {
+        synchronized (GUARD) {
+            return bytesOut;
+        }
+    }
+
+    /** Null where nothing was timed yet. */
+    public Histogram histogramOrNull(Phase phase) {
+        synchronized (GUARD) {
+            return latency(phase).histogramOrNull();
+        }
+    }
+
+    /** As {@link Percentiles#nanosAt}, of this one alone, which allocates nothing: a scrape asks for thousands. */
+    public long lastMinuteNanosAt(Phase phase, int permille, long nowNanos) {
+        synchronized (GUARD) {
+            return latency(phase).lastMinuteNanosAt(permille, nowNanos);
+        }
+    }
+
+    void addLastMinuteTo(long[] sums, Phase phase, long nowNanos) {
+        synchronized (GUARD) {
+            latency(phase).addLastMinuteTo(sums, nowNanos);
+        }
+    }
+}

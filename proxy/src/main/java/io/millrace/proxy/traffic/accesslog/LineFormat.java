@@ -1,0 +1,112 @@
+package io.millrace.proxy.traffic.accesslog;
+
+import io.millrace.proxy.config.LogField;
+import io.millrace.proxy.config.LogFormat;
+import io.millrace.proxy.config.LogPart;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A format of lines, ready to write them. Threading: immutable. */
+public final class LineFormat {
+
+    private static final String REQUEST_ID = "x-request-id";
+    private static final String TRACEPARENT = "traceparent";
+
+    /**
+     * A step of writing a line.
+     *
+     * @param before text as it stands, empty for none
+     * @param fieldOrNull what is known, or null for a field of the request
+     * @param slot of the text that it takes, -1 for none
+     */
+    private record Step(FixedText before, LogField fieldOrNull, int slot) {}
+
+    private final Step[] steps;
+    private final List<byte[]> fieldNames = new ArrayList<>();
+    private final List<String> known = new ArrayList<>();
+    private final FixedText after;
+    private final boolean json;
+    private final boolean showsRealClient;
+
+    public LineFormat(LogFormat format) {
+        json = format.json();
+        showsRealClient = format.parts().contains(new LogPart.Known(LogField.REAL_CLIENT));
+        List<Step> planned = new ArrayList<>();
+        StringBuilder before = new StringBuilder(json ? "{" : "");
+        for (LogPart part : format.parts()) {
+            if (part instanceof LogPart.Literal literal) {
+                before.append(literal.text());
+                continue;
+            }
+            Step step = part instanceof LogPart.Known fact ? known(fact.field()) : field((LogPart.RequestField) part);
+            if (json) {
+                before.append(planned.isEmpty() ? "" : ",")
+                        .append('"')
+                        .append(name(part))
+                        .append("\":");
+            }
+            planned.add(new Step(new FixedText(before.toString()), step.fieldOrNull(), step.slot()));
+            before.setLength(0);
+        }
+        steps = planned.toArray(Step[]::new);
+        after = new FixedText(before + (json ? "}" : ""));
+    }
+
+    private Step known(LogField field) {
+        return switch (field) {
+            case REQUEST_ID -> new Step(null, field, slot(REQUEST_ID));
+            case TRACEPARENT -> new Step(null, field, slot(TRACEPARENT));
+            default -> new Step(null, field, -1);
+        };
+    }
+
+    private Step field(LogPart.RequestField field) {
+        return new Step(null, null, slot(field.name()));
+    }
+
+    private int slot(String name) {
+        if (!known.contains(name)) {
+            known.add(name);
+            fieldNames.add(ascii(name));
+        }
+        return AccessRecord.FIRST_FIELD + known.indexOf(name);
+    }
+
+    private static String name(LogPart part) {
+        return part instanceof LogPart.Known fact
+                ? fact.field().word()
+                : ((LogPart.RequestField) part).name().replace('-', '_');
+    }
+
+    static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** The fields of requests that lines show, in lower case. Ownership: not to be changed. */
+    List<byte[]> fieldNames() {
+        return fieldNames;
+    }
+
+    boolean showsRealClient() {
+        return showsRealClient;
+    }
+
+    boolean json() {
+        return json;
+    }
+
+    void write(AccessRecord record, LineWriter out) {
+        out.begin(json);
+        for (Step step : steps) {
+            out.asItStands(step.before());
+            if (step.fieldOrNull() == null) {
+                out.text(record, step.slot());
+            } else {
+                out.fact(step.fieldOrNull(), step.slot(), record);
+            }
+        }
+        out.asItStands(after);
+        out.end();
+    }
+}

@@ -1,0 +1,107 @@
+package io.millrace.proxy.traffic.client;
+
+import io.millrace.proxy.config.Cidr;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * A set of IP addresses, told by blocks that are in it and blocks that are not: the smallest block that holds an address decides.
+ *
+ * <p>Threading: immutable. Limits: a question takes one step for each time that the number of blocks doubles, 15 for 10,000 of them.
+ */
+public final class Networks {
+
+    /*
+     * All addresses stand in one row, those of IPv4 where IPv6 has a place for them (::ffff:0:0/96), into which no block of IPv6
+     * reaches. The blocks are painted onto the row, the largest first, so that the smaller ones cover them:
+     *
+     *      0.0.0.0/0 in      |───────── in ─────────|
+     *      10.0.0.0/8 out    |─ in ─|─── out ──|─in─|
+     *      10.1.0.0/16 in    |─ in ─|out|in|out|─in─|
+     *
+     * What is kept of each part is its first address, in two halves, and whether it is in.
+     */
+    private static final int BITS = 128;
+    private static final long IPV4 = 0xffff_0000_0000L;
+    private static final int IPV4_PREFIX_BITS = BITS - Integer.SIZE;
+
+    private final long[] highs;
+    private final long[] lows;
+    private final boolean[] inside;
+
+    /**
+     * The set of these blocks. One that is named both ways is out.
+     *
+     * @param others whether what no block holds is in
+     */
+    public Networks(List<Cidr> in, List<Cidr> out, boolean others) {
+        List<Block> blocks = new ArrayList<>();
+        blocks.add(new Block(BigInteger.valueOf(IPV4), IPV4_PREFIX_BITS, others));
+        in.forEach(block -> blocks.add(Block.of(block, true)));
+        out.forEach(block -> blocks.add(Block.of(block, false)));
+        blocks.sort(Comparator.comparingInt(Block::prefixBits));
+
+        NavigableMap<BigInteger, Boolean> painted = new TreeMap<>(Map.of(BigInteger.ZERO, others));
+        blocks.forEach(block -> block.paint(painted));
+        Map<BigInteger, Boolean> parts = painted.headMap(BigInteger.ONE.shiftLeft(BITS));
+        highs = parts.keySet().stream()
+                .mapToLong(first -> first.shiftRight(Long.SIZE).longValue())
+                .toArray();
+        lows = parts.keySet().stream().mapToLong(BigInteger::longValue).toArray();
+        inside = new boolean[lows.length];
+        int part = 0;
+        for (boolean isIn : parts.values()) {
+            inside[part++] = isIn;
+        }
+    }
+
+    /** Whether an address is in. An IPv4 address that is written as IPv6 ({@code ::ffff:10.0.0.1}) is the IPv4 address. */
+    public boolean contains(InetAddress address) {
+        ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
+        boolean ipv4 = bytes.remaining() == Integer.BYTES;
+        long high = ipv4 ? 0 : bytes.getLong();
+        long low = ipv4 ? IPV4 | Integer.toUnsignedLong(bytes.getInt()) : bytes.getLong();
+        int part = 0;
+        int end = lows.length;
+        while (end - part > 1) {
+            int middle = (part + end) >>> 1;
+            if (beginsBehind(middle, high, low)) {
+                end = middle;
+            } else {
+                part = middle;
+            }
+        }
+        return inside[part];
+    }
+
+    private boolean beginsBehind(int part, long high, long low) {
+        int order = Long.compareUnsigned(highs[part], high);
+        return order > 0 || order == 0 && Long.compareUnsigned(lows[part], low) > 0;
+    }
+
+    /** A block in the row of all addresses. */
+    private record Block(BigInteger first, int prefixBits, boolean inside) {
+
+        static Block of(Cidr block, boolean inside) {
+            byte[] address = block.network().getAddress();
+            BigInteger first = new BigInteger(1, address);
+            return address.length == Integer.BYTES
+                    ? new Block(first.add(BigInteger.valueOf(IPV4)), IPV4_PREFIX_BITS + block.prefixBits(), inside)
+                    : new Block(first, block.prefixBits(), inside);
+        }
+
+        /** Covers what is there, of which no part begins or ends within a block that is smaller than all before it. */
+        void paint(NavigableMap<BigInteger, Boolean> row) {
+            BigInteger behind = first.add(BigInteger.ONE.shiftLeft(BITS - prefixBits));
+            row.putIfAbsent(behind, row.floorEntry(behind).getValue());
+            row.put(first, inside);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.backend.pool.AffinityOutcome;
+import io.millrace.proxy.backend.pool.CookieAffinity;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.TableAffinity;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.List;
+
+/**
+ * What binds the client of one request to an endpoint, in whichever way its pool has: a cookie of the proxy's, a table, or nothing.
+ *
+ * <p>Threading: the worker of the client's connection. Limits: nothing is allocated, but for an answer that gives a cookie.
+ */
+final class Bond {
+
+    private enum Way {
+        NONE,
+        COOKIE,
+        TABLE
+    }
+
+    private final CookieBond cookie = new CookieBond();
+    private final SessionBond table;
+    private Way way = Way.NONE;
+    private boolean forwardedSecure;
+
+    Bond(Worker worker) {
+        this.table = new SessionBond(worker);
+    }
+
+    /** Begins with a request. The proxy's own cookie is taken out of it. */
+    void read(Pool pool, RequestHead head, Client client, long nowNanos) {
+        if (pool.affinityOrNull() instanceof CookieAffinity affinity) {
+            way = Way.COOKIE;
+            forwardedSecure = false;
+            cookie.read(pool, affinity, head);
+        } else if (pool.affinityOrNull() instanceof TableAffinity affinity) {
+            way = Way.TABLE;
+            table.read(pool, affinity, head, client, nowNanos);
+        } else {
+            way = Way.NONE;
+        }
+    }
+
+    /** Whether the request has a session with {@code pool}. It changes nothing; call it before {@link #read}. */
+    boolean hasSession(Pool pool, RequestHead head, Client client, long nowNanos) {
+        if (pool.affinityOrNull() instanceof CookieAffinity affinity) {
+            return CookieBond.isBound(affinity, head);
+        }
+        return pool.affinityOrNull() instanceof TableAffinity affinity
+                && table.isBound(affinity, head, client, nowNanos);
+    }
+
+    /** Notes what a trusted proxy says about the original client. Call it after {@link #read}. */
+    void readForwarded(RequestHead head) {
+        forwardedSecure = way == Way.COOKIE && ForwardedProto.isSecure(head);
+    }
+
+    /** The endpoint for the request: its own as long as that can be used, or else what the pool says. */
+    Endpoint pickOrNull(Pool pool, Worker worker, List<Endpoint> tried, long key, long nowNanos) {
+        return switch (way) {
+            case NONE -> pool.pickOrNull(worker, tried, key, nowNanos);
+            case COOKIE -> cookie.pickOrNull(worker, tried, key, nowNanos);
+            case TABLE -> table.session().pickOrNull(tried, key, nowNanos);
+        };
+    }
+
+    /**
+     * An answer of {@code endpoint} has come, from which a table may learn.
+     *
+     * @param overTls whether the client came over TLS
+     * @return the value of the Set-Cookie field that it needs; null when it has nothing to say
+     */
+    byte[] answeredOrNull(ResponseHead answer, Endpoint endpoint, boolean overTls, long nowNanos) {
+        if (way == Way.TABLE) {
+            table.answered(answer, endpoint, nowNanos);
+        }
+        return way == Way.COOKIE ? cookie.bindingOrNull(endpoint, overTls || forwardedSecure) : null;
+    }
+
+    /** What has become of it; null for nothing. */
+    AffinityOutcome outcomeOrNull() {
+        return switch (way) {
+            case NONE -> null;
+            case COOKIE -> cookie.outcomeOrNull();
+            case TABLE -> table.session().outcomeOrNull();
+        };
+    }
+
+    /** The exchange is over, with the tunnel that has come of it. */
+    void end() {
+        if (way == Way.TABLE) {
+            table.session().end();
+        }
+        way = Way.NONE;
+    }
+}

@@ -1,0 +1,83 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * The client's side of one exchange, as the exchange sees it: where the answer goes.
+ *
+ * <p>Threading: the connection's worker.
+ */
+interface DownstreamStream {
+
+    /** What is spoken with the client. */
+    Spoken spoken();
+
+    /** The idle backend connections that only this stream's client connection may use. */
+    PrivateUpstreams privateUpstreams();
+
+    /** When the first byte of the present request came, which is complete at {@code nowNanos}. */
+    long arrivedNanos(long nowNanos);
+
+    /** The time that the client gives the present request to be answered, as one of gRPC says; {@link Long#MAX_VALUE} for any. */
+    long callNanos();
+
+    /** An interim answer (1xx). */
+    void answerInterim(ResponseHead head);
+
+    /**
+     * The head of the final answer.
+     *
+     * @param received how the backend frames the body
+     */
+    void answerHead(ResponseHead head, BodyFraming received);
+
+    /** The next {@code bytes} of the answer's body in {@code source}, which remains the caller's. */
+    void answerData(ByteBuf source, int bytes);
+
+    /**
+     * Lets the next {@code bytes} of the answer's body come straight from {@code source}, where that is possible and the answer
+     * goes out as it comes in; else nothing happens.
+     */
+    void spliceAnswer(TcpSocket source, long bytes);
+
+    /** The end of the answer; {@code trailers} are whole lines or null. Ends the exchange on this side. */
+    void answerEnd(byte[] trailers, int trailersLength);
+
+    /** Lets what was written so far leave. */
+    void flushAnswer();
+
+    /** Whether more of the answer may be written; if not, {@link Exchange#onDownstreamWritable} follows. */
+    boolean writable();
+
+    /** Whether the request or its response waits for the listener's bandwidth group now. */
+    default boolean throttled() {
+        return false;
+    }
+
+    /** Whether the client is one of gRPC, which needs errors in its own form. */
+    boolean speaksGrpc();
+
+    /** Returns whether an error response can still be sent. If so, takes back what was written and has not left. */
+    boolean prepareError(Failure failure);
+
+    /** Ends the exchange without a complete response, so that the client cannot take it for one. */
+    void abortAnswer(Failure failure);
+
+    /**
+     * The backend has switched protocols: from here on bytes are relayed to and from {@code backend}, which is this side's.
+     *
+     * @param backendEnded whether its input has ended already
+     * @param early what has come from it behind the head
+     */
+    void answerSwitched(ResponseHead head, TcpSocket backend, boolean backendEnded, ByteBuf early, long idleNanos);
+
+    /** The exchange can take request data (again). */
+    void resumeRequest();
+
+    /** Whether the request has come in completely. */
+    boolean requestComplete();
+}

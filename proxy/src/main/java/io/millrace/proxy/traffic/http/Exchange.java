@@ -1,0 +1,454 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.backend.pool.KeyRule;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.net.loop.Deadline;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.HolderState;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.tls.TlsFacts;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.Ending.Phase;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.l4.Relay;
+import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.Pause;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.policy.RouteTimeouts;
+import io.millrace.proxy.traffic.policy.SubrequestResponse;
+import io.millrace.proxy.traffic.route.OtherReadings;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Method;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One request and its response, for both HTTP versions. It runs the route's {@link RoutePlan} in fixed phases: the
+ * request filters, then a local response or a {@link BackendCall}, then the response through its {@link Responder}.
+ *
+ * <p>Reused for the next request of the same stream. It owns the request's head until no retry is possible any more, and
+ * the deadline. Its {@link ExchangeRecorder} reports what happens.
+ *
+ * <p>Threading: the worker of the client's connection.
+ */
+final class Exchange extends Deadline implements Request.Owner, StreamedBody.Listener {
+
+    /*
+     *   IDLE ──begin──> FILTERING ──pool──> FORWARDING ──end──> IDLE
+     *                       └──local response, or a failure from any state──> RESPONDING ──end──> IDLE
+     *
+     * The deadline is that of a pause, of a wait for a backend connection, of the response head once the request is complete, or
+     * else of the idle stream. That of the whole request bounds them all.
+     */
+    private enum State {
+        IDLE,
+        FILTERING,
+        FORWARDING,
+        RESPONDING
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+    /** The longest pause after which an upload still counts as moving for the memory budget. */
+    private static final long UPLOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final HttpWorker http;
+    private final Worker worker;
+    private final DownstreamStream downstream;
+    private final ExchangeRecorder recorder;
+    private final Request request;
+    private final Responder responder;
+    private final BackendCall backend;
+
+    private State state = State.IDLE;
+    private HttpSettings settings;
+    private RequestHead head;
+    private Subrequest subrequest;
+
+    /** The timeout of the whole request; 0 for none. */
+    private long requestNanos;
+
+    private long begunNanos;
+    private long movedNanos;
+
+    Exchange(HttpWorker http, DownstreamStream downstream, HttpCounters counters) {
+        this.http = http;
+        this.worker = http.worker();
+        this.downstream = downstream;
+        this.recorder = new ExchangeRecorder(http, counters);
+        this.request = new Request(worker, this);
+        this.responder = new Responder(http, downstream, request, recorder);
+        this.backend = new BackendCall(http, this, downstream, request, recorder, responder);
+    }
+
+    /** Where the client's side sends the request's body. */
+    BackendCall backend() {
+        return backend;
+    }
+
+    HttpSettings settings() {
+        return settings;
+    }
+
+    boolean toHead() {
+        return responder.toHead();
+    }
+
+    /** What has come of it so far; a tunnel that it has become goes on with that. */
+    Course course() {
+        return recorder.course();
+    }
+
+    // ---- the phases of a request
+
+    /**
+     * Begins with a request whose head is complete.
+     *
+     * <p>Ownership: takes {@code requestHead}; its body follows through {@link BackendCall#requestData}.
+     */
+    void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
+        RoutePlan route = current.routes().match(requestHead);
+        OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(requestHead);
+        if (readings != null && !readings.refused()) {
+            route = route.withRateLimitsOf(readings.targets());
+        }
+        open(route == null ? current.unrouted() : route, requestHead, current, trusted, client);
+        TlsFacts tls = client.tlsOrNull();
+        if (readings != null && readings.refused()) {
+            fail(Failure.AMBIGUOUS);
+        } else if (route != null && tls != null && !tls.covers(head.bytes(), head.hostStart(), head.hostEnd())) {
+            fail(Failure.MISDIRECTED);
+        } else {
+            act(request.plan().filter(request), begunNanos);
+        }
+    }
+
+    /** Begins with the request of a {@link Subrequest}, which goes straight to the pool of {@code plan}. */
+    void beginSubrequest(RoutePlan plan, RequestHead requestHead, HttpSettings current, Client client) {
+        open(plan, requestHead, current, true, client);
+        onResumed(Decision.CONTINUE);
+    }
+
+    private void open(RoutePlan plan, RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
+        settings = current;
+        head = requestHead;
+        requestNanos = plan.forwarding().timeouts().requestNanos(current.requestNanos());
+        begunNanos = worker.nowNanos();
+        movedNanos = begunNanos;
+        state = State.FILTERING;
+        AccessRecord record = recorder.begin(plan, head, current, trusted, client, downstream, begunNanos);
+        request.begin(plan, head, client, trusted, record);
+        responder.begin(head.method() == Method.HEAD);
+    }
+
+    private void act(Decision decision, long nowNanos) {
+        if (decision == Decision.CONTINUE) {
+            forward(nowNanos);
+        } else if (decision instanceof Pause pause) {
+            arm(pause.timeoutNanos());
+        } else {
+            respond((LocalResponse) decision, nowNanos);
+        }
+    }
+
+    private void forward(long nowNanos) {
+        Pool pool = request.plan().pool(request);
+        if (pool == null) {
+            fail(Failure.NO_ROUTE);
+            return;
+        }
+        state = State.FORWARDING;
+        if (requestNanos > 0) {
+            arm(requestNanos);
+        }
+        backend.begin(pool, nowNanos);
+    }
+
+    private void respond(LocalResponse response, long nowNanos) {
+        state = State.RESPONDING;
+        recorder.responding(response, nowNanos);
+        if (responder.send(response, this)) {
+            complete(false, null, 0);
+        } else if (state == State.RESPONDING) {
+            giveBackHead();
+            armIdle();
+        }
+    }
+
+    /** Whether the response that is being sent needs no request body. */
+    boolean respondsLocally() {
+        return state == State.RESPONDING;
+    }
+
+    /** Sends an error for a request that has no exchange, with the response filters of the listener. */
+    void refuse(LocalResponse error, boolean toHead, HttpSettings current, boolean trusted, Client client) {
+        request.begin(current.unrouted(), null, client, trusted, null);
+        responder.begin(toHead);
+        responder.send(error, this);
+        responder.finish();
+        responder.close();
+        downstream.answerEnd(null, 0);
+    }
+
+    void onDownstreamWritable() {
+        backend.resumeResponse();
+        responder.resume();
+    }
+
+    @Override
+    public void onBodyMoved() {
+        moved();
+    }
+
+    @Override
+    public void onBodyEnd(boolean complete) {
+        if (complete) {
+            complete(false, null, 0);
+        } else {
+            fail(Failure.BODY_UNREADABLE);
+        }
+    }
+
+    // ---- for policies
+
+    @Override
+    public void onResumed(Decision decision) {
+        worker.cancelDeadline(this);
+        boolean forwards = decision == Decision.CONTINUE;
+        act(decision, worker.nowNanos());
+        if (forwards) {
+            backend.sendRest();
+        }
+    }
+
+    @Override
+    public void onFault(RuntimeException fault) {
+        LOG.error(
+                "route {}: request failed after an internal error",
+                request.plan().label(),
+                fault);
+        fail(Failure.BUG);
+    }
+
+    @Override
+    public Networks trustedProxies() {
+        return settings.forwarded().trusted();
+    }
+
+    @Override
+    public boolean forwardedSecure() {
+        return ForwardedProto.isSecure(head);
+    }
+
+    @Override
+    public boolean willSend(HeaderName name) {
+        return settings.forwarded().sends(head, name, request.trusted());
+    }
+
+    @Override
+    public boolean hasSession(Pool pool) {
+        return backend.hasSession(pool);
+    }
+
+    @Override
+    public long hashKey(KeyRule rule) {
+        return RequestKey.of(rule, head, request.client());
+    }
+
+    @Override
+    public Runnable sendSubrequest(
+            RoutePlan plan, String text, long timeoutNanos, Consumer<SubrequestResponse> listener) {
+        subrequest = new Subrequest(http, listener);
+        subrequest.start(plan, text, settings.forSubrequest(timeoutNanos), request.client());
+        return subrequest::cancel;
+    }
+
+    // ---- time
+
+    long requestNanos() {
+        return requestNanos;
+    }
+
+    long begunNanos() {
+        return begunNanos;
+    }
+
+    long ageNanos() {
+        return worker.nowNanos() - begunNanos;
+    }
+
+    /** Data has moved, in either direction. */
+    void moved() {
+        movedNanos = worker.coarseNanos();
+    }
+
+    long quietNanos() {
+        return worker.coarseNanos() - movedNanos;
+    }
+
+    /** Starts the wait for the next movement. */
+    void armIdle() {
+        moved();
+        arm(idleNanos());
+    }
+
+    private long idleNanos() {
+        return state == State.FORWARDING ? backend.idleNanos() : timeouts().streamIdleNanos(settings.clientIdleNanos());
+    }
+
+    private RouteTimeouts timeouts() {
+        return request.plan().forwarding().timeouts();
+    }
+
+    /** Sets the deadline; that of the whole request goes first. */
+    void arm(long delayNanos) {
+        long bounded = delayNanos;
+        if (requestNanos > 0) {
+            long leftNanos = requestNanos - (worker.coarseNanos() - begunNanos);
+            bounded = Math.min(bounded, Math.max(0, leftNanos));
+        }
+        worker.setDeadline(this, bounded);
+    }
+
+    @Override
+    protected void onDeadline() {
+        if (state == State.IDLE) {
+            return;
+        }
+        long nowNanos = worker.coarseNanos();
+        if (state == State.FILTERING || requestNanos > 0 && nowNanos - begunNanos >= requestNanos) {
+            timeouts().recordExpiry(request);
+            backend.fail(Failure.REQUEST_TIMEOUT);
+        } else if (!backend.onSearchDeadline(nowNanos)) {
+            checkIdle();
+        }
+    }
+
+    private void checkIdle() {
+        if (downstream.throttled() && !backend.awaitsHead()) {
+            moved();
+        }
+        long leftNanos = idleNanos() - quietNanos();
+        if (leftNanos > 0) {
+            arm(leftNanos);
+            return;
+        }
+        timeouts().recordExpiry(request);
+        if (backend.awaitsHead()) {
+            backend.onHeadTimeout();
+        } else {
+            fail(Failure.STALLED);
+        }
+    }
+
+    // ---- ends
+
+    /** Ends without the whole response: with an error response if the client can still get one, else by cutting it off. */
+    void fail(Failure failure) {
+        if (failure.response() == null || !downstream.prepareError(failure)) {
+            abandon(failure);
+            downstream.abortAnswer(failure);
+            return;
+        }
+        recorder.failed(failure, phase(), false);
+        state = State.RESPONDING;
+        responder.close();
+        responder.send(failure.response(), this);
+        complete(false, null, 0);
+    }
+
+    /** Ends without telling the client, which has left or is told by its connection: nothing more reaches the backend. */
+    void abandon(Failure failure) {
+        if (state != State.IDLE) {
+            recorder.failed(failure, phase(), backend.answering() || state == State.RESPONDING);
+            end(false);
+        }
+    }
+
+    private Phase phase() {
+        return switch (state) {
+            case IDLE, FILTERING -> Phase.REQUEST;
+            case FORWARDING -> backend.phase();
+            case RESPONDING -> Phase.DATA;
+        };
+    }
+
+    /** Ends the response, unless writing it has shown that the client is gone. The next request may begin in this call. */
+    void complete(boolean reuseUpstream, byte[] trailers, int trailersLength) {
+        responder.finish();
+        if (state != State.IDLE) {
+            end(reuseUpstream);
+            downstream.answerEnd(trailers, trailersLength);
+        }
+    }
+
+    private void end(boolean reuseUpstream) {
+        backend.end();
+        recorder.end();
+        release(reuseUpstream);
+    }
+
+    /** Leaves every state for IDLE; {@code reuseUpstream} keeps the backend connection for the next exchange. */
+    void release(boolean reuseUpstream) {
+        state = State.IDLE;
+        giveBackHead();
+        responder.close();
+        backend.stop(reuseUpstream);
+    }
+
+    void giveBackHead() {
+        if (head != null) {
+            request.releaseHead();
+            subrequest = null;
+            http.giveBack(head);
+            head = null;
+        }
+    }
+
+    /** The connection it was switched to has ended. */
+    void tunnelEnded(Relay tunnel) {
+        backend.end();
+        if (tunnel.endedByOrNull() != null) {
+            recorder.endedBy(tunnel.endedByOrNull(), Phase.DATA);
+        }
+        recorder.end();
+    }
+
+    /** Takes the deadline out of the worker's wheel, as when the connection has ended. */
+    void dispose() {
+        worker.cancelDeadline(this);
+    }
+
+    // ---- memory
+
+    /** Adds what it holds, with its backend connection, to the current part of {@code footprint}. */
+    void addTo(Footprint footprint) {
+        footprint.add(head == null ? 0 : head.heldBytes());
+        if (subrequest != null) {
+            subrequest.addTo(footprint);
+        }
+        footprint.add(recorder.heldBytes() + responder.heldBytes());
+        backend.addTo(footprint);
+    }
+
+    /** As {@link #addTo}, and ends the part by how the latest exchange has moved. Returns its state. */
+    HolderState measure(Footprint footprint) {
+        addTo(footprint);
+        footprint.progressAt(movedNanos);
+        boolean uploading = !downstream.requestComplete()
+                && footprint.nowNanos() - movedNanos < Math.min(UPLOAD_PAUSE_NANOS, movedNanos - begunNanos);
+        HolderState unblocked = switch (state) {
+            case IDLE -> HolderState.IDLE;
+            case FILTERING, FORWARDING -> uploading || backend.answering() ? HolderState.ACTIVE : HolderState.WAITING;
+            case RESPONDING -> HolderState.ACTIVE;
+        };
+        return footprint.endTransfer(begunNanos, unblocked);
+    }
+}

@@ -1,0 +1,265 @@
+package io.millrace.proxy.traffic.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.proxy.backend.pool.AffinityOutcome;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.stats.trace.Span;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.Ending;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.log.TrafficDebug;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.wire.Refusal;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.time.InstantSource;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records what happens in an {@link Exchange}: its metrics, its trace span and its line in the access log.
+ *
+ * <p>Threading: the worker of the client's connection. Reused for each request.
+ */
+@NullMarked
+final class ExchangeRecorder {
+
+    private static final InstantSource WALL_CLOCK = WallClock.source();
+
+    private final HttpWorker http;
+    private final Worker worker;
+    private final HttpCounters counters;
+    private final Course course = new Course();
+    private final Marks marks = new Marks();
+
+    private @Nullable HttpSettings settings;
+    private @Nullable Client client;
+    private @Nullable AccessRecord record;
+    private @Nullable Pool pool;
+    private @Nullable Endpoint endpoint;
+
+    private String ending = Ending.COMPLETE;
+    private @Nullable String failure;
+
+    /** False once the request has failed: the text of an error does not count as bytes sent. */
+    private boolean countsBytes;
+
+    ExchangeRecorder(HttpWorker http, HttpCounters counters) {
+        this.http = http;
+        this.worker = http.worker();
+        this.counters = counters;
+    }
+
+    /** Starts a request. Returns its log record, or null if nothing needs one. */
+    @Nullable
+    AccessRecord begin(
+            RoutePlan plan,
+            RequestHead head,
+            HttpSettings current,
+            boolean trusted,
+            Client from,
+            DownstreamStream downstream,
+            long nowNanos) {
+        counters.exchanges().increment();
+        settings = current;
+        client = from;
+        pool = null;
+        endpoint = null;
+        ending = Ending.COMPLETE;
+        failure = null;
+        countsBytes = true;
+        course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
+        if (current.forwarded().config().requestId()) {
+            marks.id().renew(worker.random());
+        }
+        if (current.tracing() == null) {
+            marks.noTrace();
+        } else {
+            marks.newTrace().begin(head, current.tracing(), trusted, worker.random());
+        }
+        if (current.accessLog() != null || plan.needsRecord()) {
+            record = http.takeRecord();
+            record.begin(from, downstream.spoken(), course);
+            record.route(plan.label());
+            keepRequest(record, head, current, trusted);
+        }
+        return record;
+    }
+
+    private void keepRequest(AccessRecord line, RequestHead head, HttpSettings current, boolean trusted) {
+        if (current.accessLog() != null) {
+            line.request(head, current.accessLog().format());
+        }
+        if (current.forwarded().keepsRequestId(head, trusted)) {
+            line.theirRequestId();
+        } else if (current.forwarded().config().requestId()) {
+            line.requestId(marks.id().high(), marks.id().low());
+        }
+        if (marks.traceOrNull() != null && marks.traceOrNull().writesField()) {
+            line.traceparent(marks.traceOrNull().text());
+        }
+    }
+
+    Course course() {
+        return course;
+    }
+
+    /** The request's ID and trace. */
+    Marks marks() {
+        return marks;
+    }
+
+    /** The endpoint that had the request last. */
+    @Nullable
+    Endpoint endpoint() {
+        return endpoint;
+    }
+
+    void pool(Pool chosen) {
+        pool = chosen;
+        if (record != null) {
+            record.pool(chosen.name());
+        }
+    }
+
+    void connecting(Endpoint to, long nowNanos) {
+        course.connecting(to.tally(), nowNanos);
+        logEndpoint(to);
+    }
+
+    /** The request goes out to this endpoint. */
+    void sending(Endpoint to, long nowNanos) {
+        endpoint = to;
+        course.found(to.tally(), nowNanos);
+        logEndpoint(to);
+        to.exchanges().increment();
+    }
+
+    private void logEndpoint(Endpoint to) {
+        if (record != null) {
+            record.endpoint(to, requireNonNull(pool).tierOf(to));
+        }
+    }
+
+    /** The request leaves its endpoint to be retried. */
+    void leftEndpoint() {
+        course.end(worker.nowNanos());
+        worker.reports().left(course);
+        course.retried();
+    }
+
+    void received(long bytes) {
+        course.received(bytes);
+        worker.reports().moved(course);
+    }
+
+    void sent(long bytes) {
+        if (countsBytes) {
+            course.sent(bytes);
+            worker.reports().moved(course);
+        }
+    }
+
+    void upgraded() {
+        counters.upgrades().increment();
+    }
+
+    /** Counts a response that broke the grammar, and logs it once in a while. */
+    void badResponse(Refusal refusal, UpstreamStream from) {
+        requireNonNull(counters.badAnswers().get(refusal)).increment();
+        if (http.badMessageLog().tryTake(worker.coarseNanos())) {
+            from.logRefused(refusal);
+        }
+    }
+
+    /** A policy or the route's action responds. */
+    void responding(LocalResponse response, long nowNanos) {
+        course.answered(response.status(), nowNanos, nowNanos);
+        failure = response.failure();
+        if (response.isError()) {
+            endedBy(Ending.By.RULES, Ending.Phase.REQUEST);
+        }
+    }
+
+    void endedBy(Ending.By who, Ending.Phase phase) {
+        ending = Ending.of(who, phase);
+        if (record != null) {
+            record.end(ending, failure);
+        }
+    }
+
+    /** Counts a failure. Its status is the one to log unless the client has been sent another. */
+    void failed(Failure why, Ending.Phase phase, boolean statusSent) {
+        countsBytes = false;
+        failure = why.word();
+        endedBy(why.by(), phase);
+        requireNonNull(counters.failures().get(why)).increment();
+        if (pool != null) {
+            pool.counters().failures().add(why.word());
+            if (why == Failure.UNAVAILABLE) {
+                pool.counters().unavailable().increment();
+            }
+        }
+        if (!statusSent) {
+            course.toldInstead(why.status());
+        }
+    }
+
+    void affinity(@Nullable AffinityOutcome outcome) {
+        if (record != null) {
+            record.affinity(outcome);
+        }
+    }
+
+    void end() {
+        countsBytes = false;
+        course.end(worker.nowNanos());
+        worker.reports().ended(course);
+        counters.ended().increment();
+        if (course.status() >= 500 && failure == null && pool != null) {
+            pool.counters().failures().serverErrors().increment();
+        }
+        if (TrafficDebug.isEnabled()) {
+            TrafficDebug.ended("request", client, pool, endpoint, course, failure);
+        }
+        Trace trace = marks.traceOrNull();
+        if (trace != null && trace.spannedOrNull() != null) {
+            offerSpan(trace);
+        }
+        AccessRecord done = record;
+        if (done != null) {
+            record = null;
+            done.end(ending, failure);
+            AccessLog log = requireNonNull(settings).accessLog();
+            if (log != null) {
+                log.write(worker, done);
+            }
+            http.giveBack(done);
+        }
+    }
+
+    private void offerSpan(Trace trace) {
+        requireNonNull(settings)
+                .tracing()
+                .spansOrNull()
+                .offer(new Span(
+                        trace.ids(),
+                        trace.spannedOrNull(),
+                        WALL_CLOCK.millis() * 1_000_000,
+                        course.totalNanos(),
+                        course.status(),
+                        pool == null ? null : pool.name(),
+                        endpoint == null ? null : endpoint.identity().hostAndPort(),
+                        failure));
+    }
+
+    int heldBytes() {
+        return record == null ? 0 : record.heldBytes();
+    }
+}

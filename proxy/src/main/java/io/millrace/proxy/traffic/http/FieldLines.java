@@ -1,0 +1,89 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.Head;
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+
+/** What requests and answers have in common when their heads are written. */
+final class FieldLines {
+
+    static final byte[] CHUNKED = ascii("Transfer-Encoding: chunked\r\n");
+    private static final byte[] UPGRADE = ascii("Connection: Upgrade\r\nUpgrade: ");
+
+    private static final byte[] CONTENT_TYPE = ascii("content-type");
+    private static final byte[] GRPC = ascii("application/grpc");
+
+    private static final int CRLF = '\r' << 8 | '\n';
+
+    private FieldLines() {}
+
+    static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    static void endLine(ByteBuf out) {
+        out.writeShort(CRLF);
+    }
+
+    /** Writes the bytes from {@code start} to {@code end} of a head; nothing for a negative start. */
+    static void writeRun(ByteBuf out, Head head, int start, int end) {
+        if (start >= 0) {
+            out.writeBytes(head.bytes(), start, end - start);
+        }
+    }
+
+    static void writeValue(ByteBuf out, Head head, int field) {
+        writeRun(out, head, head.valueStart(field), head.valueEnd(field));
+    }
+
+    /** The value of a field. For the few whose rarity pays for a string. */
+    static String value(Head head, int field) {
+        int start = head.valueStart(field);
+        return new String(head.bytes(), start, head.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Whether the name of a field is {@code lowerCase} in any case. */
+    static boolean isNamed(byte[] lowerCase, Head head, int field) {
+        return sameName(lowerCase, head.bytes(), head.nameStart(field), head.nameEnd(field));
+    }
+
+    /** Whether the name from {@code from} to {@code to} is {@code lowerCase} in any case. */
+    static boolean sameName(byte[] lowerCase, byte[] b, int from, int to) {
+        if (to - from != lowerCase.length) {
+            return false;
+        }
+        for (int i = 0; i < lowerCase.length; i++) {
+            byte octet = b[from + i];
+            boolean upperCase = octet >= 'A' && octet <= 'Z';
+            if ((upperCase ? octet | 0x20 : octet) != lowerCase[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the content of a message is that of gRPC. */
+    static boolean isGrpc(Head head) {
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (isNamed(CONTENT_TYPE, head, field)) {
+                int from = head.valueStart(field);
+                int to = Math.min(head.valueEnd(field), from + GRPC.length);
+                return sameName(GRPC, head.bytes(), from, to);
+            }
+        }
+        return false;
+    }
+
+    /** Writes the one Upgrade field of a head, with the Connection field it needs. */
+    static void writeUpgrade(ByteBuf out, Head head) {
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (head.kind(field) == FieldName.UPGRADE) {
+                out.writeBytes(UPGRADE);
+                writeValue(out, head, field);
+                endLine(out);
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.traffic.h2.FieldEncoder;
+import io.millrace.proxy.traffic.h2.Http2Stream;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * The head of an answer as an HTTP/2 client gets it.
+ *
+ * <p>Threading: the connection's worker. Spec: RFC 9113 section 8.3.2; for gRPC, its "HTTP/2 transport mapping" and "HTTP to gRPC status code
+ * mapping".
+ */
+final class Http2Answer {
+
+    private static final byte[] WEBSOCKET_ACCEPT = FieldLines.ascii("sec-websocket-accept");
+    private static final int OWN_FIELDS_BYTES = 256;
+
+    private Http2Answer() {}
+
+    private static int bound(ResponseHead head) {
+        return head.length() + (head.fieldCount() + 1) * FieldEncoder.FIELD_OVERHEAD_BYTES + OWN_FIELDS_BYTES;
+    }
+
+    /** Sends the head of an answer, interim or final, as it came from the backend but for what concerned its connection. */
+    static void head(Http2Stream stream, ResponseHead head) {
+        ByteBuf out = stream.beginFields(bound(head));
+        FieldEncoder.status(out, head.status());
+        fields(out, head, false);
+        stream.endFields(false);
+    }
+
+    /** Says that the tunnel stands, to which a backend has switched. Spec: RFC 8441 section 5. */
+    static void tunnel(Http2Stream stream, ResponseHead head) {
+        ByteBuf out = stream.beginFields(bound(head));
+        FieldEncoder.status(out, 200);
+        fields(out, head, true);
+        stream.endFields(false);
+    }
+
+    private static void fields(ByteBuf out, ResponseHead head, boolean ofTunnel) {
+        byte[] b = head.bytes();
+        for (int field = 0; field < head.fieldCount(); field++) {
+            boolean replaced = ofTunnel && FieldLines.isNamed(WEBSOCKET_ACCEPT, head, field);
+            if (!head.dropped(field) && !replaced) {
+                FieldEncoder.field(
+                        out,
+                        b,
+                        head.nameStart(field),
+                        head.nameEnd(field),
+                        b,
+                        head.valueStart(field),
+                        head.valueEnd(field),
+                        head.neverIndexed(field));
+            }
+        }
+    }
+
+    /**
+     * Ends an answer to a gRPC client that its backend has not ended, behind all that has come of it. A message may be cut by that, but no
+     * client takes one for complete with such a status.
+     */
+    static void grpcEnd(Http2Stream stream, int status, String text) {
+        byte[] lines = FieldLines.ascii("grpc-status: " + grpcStatus(status) + "\r\ngrpc-message: " + text + "\r\n");
+        stream.sendEnd(lines, lines.length);
+    }
+
+    static int grpcStatus(int status) {
+        return switch (status) {
+            case 400, 413, 414, 431 -> 13;
+            case 401 -> 16;
+            case 403 -> 7;
+            case 404 -> 12;
+            case 408 -> 4;
+            case 429, 502, 503, 504 -> 14;
+            case 501 -> 12;
+            default -> 2;
+        };
+    }
+}

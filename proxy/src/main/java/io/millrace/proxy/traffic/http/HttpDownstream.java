@@ -1,0 +1,187 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.backend.upstream.EndpointUser;
+import io.millrace.proxy.net.loop.ConnectionOwner;
+import io.millrace.proxy.net.loop.ConnectionStatus;
+import io.millrace.proxy.net.loop.ShedKind;
+import io.millrace.proxy.net.socket.SocketHandler;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.accesslog.Ending;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.wire.Refusal;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a client's connection is in every version of HTTP: how it begins, who the client is, and what its listener says now.
+ *
+ * <p>Threading: its worker.
+ */
+abstract class HttpDownstream extends ProtocolConnection implements EndpointUser {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpDownstream.class);
+
+    final HttpWorker http;
+    final TcpSocket socket;
+    final HttpCounters counters;
+    private final PrivateUpstreams privateUpstreams = new PrivateUpstreams(worker);
+
+    /** The listener's settings as of now. */
+    final Supplier<HttpSettings> running;
+
+    /** Those that the latest request began with. */
+    HttpSettings settings;
+
+    Client client;
+
+    /** Whether what it says of others is believed. */
+    boolean trusted;
+
+    /**
+     * Ownership: the socket, which has not begun.
+     *
+     * @param running the listener's settings as of now, asked for once per request
+     */
+    HttpDownstream(
+            ConnectionOwner owner,
+            HttpWorker http,
+            TcpSocket socket,
+            HttpCounters counters,
+            Supplier<HttpSettings> running) {
+        super(owner, http.worker());
+        this.http = http;
+        this.socket = socket;
+        this.counters = counters;
+        this.running = running;
+        this.settings = running.get();
+    }
+
+    /** Who is told what happens on the socket. */
+    abstract SocketHandler handler();
+
+    /** The client is known, and may begin to speak. */
+    abstract void welcome();
+
+    @Override
+    public final boolean begin() {
+        socket.bound(settings.bufferBytes());
+        socket.handler(handler());
+        if (!socket.begin(true)) {
+            return false;
+        }
+        know(Client.of(socket));
+        return true;
+    }
+
+    @Override
+    public final void takeOver(Client known) {
+        socket.handler(handler());
+        know(known);
+        socket.reading(true);
+    }
+
+    @Override
+    public final void endKeepAlive() {
+        drain();
+    }
+
+    @Override
+    public final ConnectionStatus status() {
+        return status(client, socket, endpointOrNull());
+    }
+
+    /** The idle backend connections that only this client may use. */
+    public final PrivateUpstreams privateUpstreams() {
+        return privateUpstreams;
+    }
+
+    @Override
+    protected final void onEnded() {
+        privateUpstreams.close();
+    }
+
+    /** Host and port of the endpoint that it has to do with now; null for none, or several. */
+    abstract String endpointOrNull();
+
+    private void know(Client known) {
+        client = known;
+        judge();
+        welcome();
+    }
+
+    /** Takes the settings as of now. Returns whether they are others than before. */
+    final boolean takeSettings() {
+        HttpSettings current = running.get();
+        if (current == settings) {
+            return false;
+        }
+        settings = current;
+        judge();
+        return true;
+    }
+
+    private void judge() {
+        trusted = settings.forwarded().trusts(client.address().getAddress());
+    }
+
+    /** Counts a request that is not served for its syntax or size; it is told in the log once in a while. */
+    final void noteRefused(Refusal refusal) {
+        counters.refusals().get(refusal).increment();
+        recordRefused(refusal.status(), Ending.By.RULES, refusal.name().toLowerCase(Locale.ROOT));
+        if (http.badMessageLog().tryTake(worker.coarseNanos())) {
+            LOG.info(
+                    "listener {}: request of {} refused with {}: {}",
+                    owner().name(),
+                    client,
+                    refusal.status(),
+                    refusal.reason());
+        }
+    }
+
+    /** What is spoken in the latest request. */
+    abstract Spoken spoken();
+
+    /** Tells of a request that no exchange has begun with. */
+    final void recordRefused(int status, Ending.By by, String why) {
+        long nowNanos = worker.nowNanos();
+        Course course = http.refused();
+        course.begin(settings.unrouted().tally(), nowNanos, nowNanos);
+        course.toldInstead(status);
+        course.end(nowNanos);
+        worker.reports().ended(course);
+        AccessLog log = settings.accessLog();
+        if (log != null) {
+            AccessRecord record = http.takeRecord();
+            record.begin(client, spoken(), course);
+            record.end(Ending.of(by, Ending.Phase.REQUEST), why);
+            log.write(worker, record);
+            http.giveBack(record);
+        }
+    }
+
+    /** Counts and logs a request head that is given up to keep the node within its memory budget. */
+    final void noteHeadShed(int status) {
+        worker.memory().countShed(ShedKind.HEAD);
+        counters.failures().get(Failure.OUT_OF_MEMORY).increment();
+        recordRefused(status, Failure.OUT_OF_MEMORY.by(), Failure.OUT_OF_MEMORY.word());
+    }
+
+    /** Tells of the program's own fault, if that was the cause of an end. */
+    final void logFault(Throwable causeOrNull) {
+        if (causeOrNull != null && Sockets.isFault(causeOrNull)) {
+            LOG.error(
+                    "listener {}: connection of {} closed after an internal error",
+                    owner().name(),
+                    client,
+                    causeOrNull);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.backend.upstream.ReservedUpstreams;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Ties a backend connection to the one client connection that may use it, and tracks how far its login has come. NTLM and
+ * Negotiate authenticate the connection, so any other client would be served as this client's user.
+ *
+ * <p>Threading: the worker of both connections.
+ */
+@NullMarked
+final class PrivateUpstream implements ReservedUpstreams.Reserved {
+
+    /** A backend connection of either HTTP version that carries one exchange at a time. */
+    interface Connection {
+        Endpoint endpoint();
+
+        /** Closes the connection and calls {@link PrivateUpstream#leaveIdle}. */
+        void closeIdle();
+    }
+
+    enum Login {
+        /** The client has not sent credentials, or must send them again. */
+        NONE,
+        /** The backend has challenged the client's credentials and expects the next step on this connection. */
+        HANDSHAKE,
+        COMPLETE
+    }
+
+    private final PrivateUpstreams owner;
+    private final Connection connection;
+    private Login login = Login.NONE;
+    private boolean credentialsSent;
+
+    PrivateUpstream(PrivateUpstreams owner, Connection connection) {
+        this.owner = owner;
+        this.connection = connection;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    Endpoint endpoint() {
+        return connection.endpoint();
+    }
+
+    Login login() {
+        return login;
+    }
+
+    void onRequest(RequestHead request) {
+        credentialsSent = request.connectionAuth();
+    }
+
+    void onFinalResponse(ResponseHead response) {
+        if (response.challengesConnection()) {
+            login = credentialsSent ? Login.HANDSHAKE : Login.NONE;
+        } else if (credentialsSent) {
+            login = Login.COMPLETE;
+        }
+    }
+
+    /** Keeps the connection for its client's next request. If this returns false, the caller closes it. */
+    boolean tryKeep() {
+        return owner.tryAdd(this);
+    }
+
+    /** Does nothing if the connection is not idle. */
+    void leaveIdle() {
+        owner.remove(this);
+    }
+
+    @Override
+    public void closeIdle() {
+        connection.closeIdle();
+    }
+}

@@ -1,0 +1,222 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.policy.BodySource;
+import io.millrace.proxy.traffic.policy.BodyTransform;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.Response;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The path of every response to the client, whether a backend or Millrace made it: the plan's response filters, the
+ * affinity cookie, and the body with its transform.
+ *
+ * <p>It never ends a response, because that may start the next request; its {@link Exchange} does so last.
+ *
+ * <p>Threading: the worker of the client's connection.
+ */
+@NullMarked
+final class Responder implements BodyTransform.Output {
+
+    private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
+
+    private final HttpWorker http;
+    private final DownstreamStream downstream;
+    private final Request request;
+    private final ExchangeRecorder recorder;
+
+    private @Nullable BodyTransform transform;
+    private @Nullable StreamedBody streamed;
+    private boolean toHead;
+
+    Responder(HttpWorker http, DownstreamStream downstream, Request request, ExchangeRecorder recorder) {
+        this.http = http;
+        this.downstream = downstream;
+        this.request = request;
+        this.recorder = recorder;
+    }
+
+    /** Starts the next request; {@code isHead} is whether its method is HEAD. */
+    void begin(boolean isHead) {
+        toHead = isHead;
+    }
+
+    boolean toHead() {
+        return toHead;
+    }
+
+    /** Sends a backend's final head. Returns false if a filter replaced the response, all of which is then written. */
+    boolean sendHead(ResponseHead head, BodyFraming framing, byte @Nullable [] cookie) {
+        LocalResponse replacement = filter(head, null, framing, cookie);
+        if (replacement != null) {
+            writeLocal(head, replacement);
+            return false;
+        }
+        downstream.answerHead(head, transform == null ? framing : BodyFraming.CHUNKED);
+        return true;
+    }
+
+    /** Edits the head of a 101, which the client's side sends when it becomes a tunnel. */
+    void editUpgrade(ResponseHead head, byte @Nullable [] cookie) {
+        filter(head, null, BodyFraming.NONE, cookie);
+    }
+
+    /**
+     * Sends any local response. Returns true if all of it is written, and false if its body is streamed and {@code
+     * listener} will be told of the end.
+     */
+    boolean send(LocalResponse response, StreamedBody.Listener listener) {
+        String error = response.errorText();
+        LocalResponse sent = error != null && downstream.speaksGrpc()
+                ? LocalResponse.grpc(Http2Answer.grpcStatus(response.status()), error)
+                : response;
+        BodySource source = response.source();
+        ResponseHead head = http.takeResponseHead();
+        try {
+            sent.writeTo(head);
+            if (source != null) {
+                streamed = new StreamedBody(http.worker(), this, source, head.contentLength(), listener);
+            }
+            HttpDate.addTo(head);
+            return !writeLocal(head, Objects.requireNonNull(filter(head, sent, localFraming(head), null)));
+        } finally {
+            http.giveBack(head);
+        }
+    }
+
+    private BodyFraming localFraming(ResponseHead head) {
+        return head.contentLength() < 0 ? BodyFraming.NONE : head.framing(toHead);
+    }
+
+    /** Returns the local response to send, which a filter may have replaced; null for the backend's. */
+    private @Nullable LocalResponse filter(
+            ResponseHead head, @Nullable LocalResponse local, BodyFraming framing, byte @Nullable [] cookie) {
+        LocalResponse result = local;
+        if (request.plan().filtersResponses()) {
+            Response response = http.response();
+            response.begin(head, local, toHead, framing != BodyFraming.NONE);
+            request.plan().filter(request, response);
+            result = response.local();
+            transform = response.transform();
+            if (!response.hasBody()) {
+                closeTransform();
+            }
+        }
+        List<String> policyCookies = request.responseCookies();
+        if (policyCookies != null) {
+            policyCookies.forEach(value -> head.add(SET_COOKIE, value));
+        }
+        if (cookie != null) {
+            head.add(SET_COOKIE, cookie, 0, cookie.length);
+        }
+        return result;
+    }
+
+    /** Returns whether a streamed body follows. */
+    private boolean writeLocal(ResponseHead head, LocalResponse local) {
+        BodyFraming framing = localFraming(head);
+        downstream.answerHead(head, transform == null ? framing : BodyFraming.CHUNKED);
+        if (framing == BodyFraming.NONE || head.contentLength() == 0) {
+            return false;
+        }
+        if (local.source() != null) {
+            resume();
+            return true;
+        }
+        byte[] body = local.body();
+        ByteBuf data = http.worker().allocator().directBuffer(body.length).writeBytes(body);
+        try {
+            data(data, body.length);
+        } finally {
+            data.release();
+        }
+        return false;
+    }
+
+    /** Sends the next {@code bytes} of the body in {@code source}, which remains the caller's. */
+    void data(ByteBuf source, int bytes) {
+        if (transform == null) {
+            recorder.sent(bytes);
+            downstream.answerData(source, bytes);
+        } else {
+            transform.write(source, bytes, this);
+        }
+    }
+
+    @Override
+    public void write(ByteBuf transformed) {
+        int bytes = transformed.readableBytes();
+        if (bytes > 0) {
+            recorder.sent(bytes);
+            downstream.answerData(transformed, bytes);
+        }
+    }
+
+    /** Lets the next {@code bytes} of the body come straight from {@code source}, unless they must be transformed. */
+    void splice(TcpSocket source, long bytes) {
+        if (transform == null) {
+            downstream.spliceAnswer(source, bytes);
+        }
+    }
+
+    /** Whether the client's side has no room for more of the body. */
+    boolean full() {
+        if (downstream.writable()) {
+            return false;
+        }
+        downstream.flushAnswer();
+        return !downstream.writable();
+    }
+
+    /** No more of the body is available for now. */
+    void flush() {
+        if (transform != null) {
+            transform.flush(this);
+        }
+        downstream.flushAnswer();
+    }
+
+    /** Continues a streamed body, now that the client has room. */
+    void resume() {
+        if (streamed != null) {
+            streamed.read();
+        }
+    }
+
+    /** The body is complete: writes what a transform has held back. */
+    void finish() {
+        if (transform != null) {
+            transform.finish(this);
+        }
+    }
+
+    /** Frees what the response holds. Harmless if there is nothing. */
+    void close() {
+        closeTransform();
+        StreamedBody body = streamed;
+        if (body != null) {
+            streamed = null;
+            body.close();
+        }
+    }
+
+    private void closeTransform() {
+        BodyTransform closed = transform;
+        if (closed != null) {
+            transform = null;
+            closed.close();
+        }
+    }
+
+    int heldBytes() {
+        return transform == null ? 0 : transform.heldBytes();
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.wire.Refusal;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * The backend's side of one exchange, as the exchange sees it: where the request goes, and where the answer comes from, which
+ * is told to the {@link BackendCall} itself.
+ *
+ * <p>Threading: the connection's worker.
+ */
+interface UpstreamStream {
+
+    Endpoint endpoint();
+
+    /** Whether its connection has carried an exchange before the present one. */
+    boolean reused();
+
+    /** What ties its connection to one client connection; null if other clients may use it. */
+    PrivateUpstream ownershipOrNull();
+
+    /** Whether it ended with a reset, or another failure, and not in good order. */
+    boolean broken();
+
+    /** Whether the endpoint has ended its connection for what clients did there, and not for a failure of its own. */
+    boolean endedForClients();
+
+    /** Whether the endpoint may say that it did not begin with a request that has reached it: {@link BackendCall#onUpstreamRefused}. */
+    boolean mayRefuse();
+
+    /** Writes a request's head, not flushed yet, and waits for its answer. */
+    void begin(BackendCall carried, RequestHead head, ForwardedPolicy policy, boolean trusted, Client client);
+
+    /** Sends on the next {@code bytes} of the request's body, or drops them when the backend takes no more. */
+    void requestData(ByteBuf source, int bytes);
+
+    /** Lets the next {@code bytes} of a request's body of known length come straight from {@code source}, if the kernel can. */
+    void spliceRequest(TcpSocket source, long bytes);
+
+    /** Whether bytes wait for the backend to take them. */
+    boolean blocked();
+
+    /** The request is complete; {@code trailers} are whole lines or null. */
+    void requestEnd(byte[] trailers, int trailersLength);
+
+    /** Lets what was written so far leave. */
+    void flush();
+
+    /** Whether more of the request may be written; if not, {@link BackendCall#onUpstreamWritable} follows. */
+    boolean writable();
+
+    /** Reads on after the client's side has taken what it had. */
+    void resume();
+
+    /** The exchange is complete, and another one may follow on this connection. */
+    void release(Pool pool);
+
+    /** The exchange no longer wants its answer. */
+    void cancel();
+
+    /** Lets go of the exchange after a switch of protocols. Returns what goes on as one end of a tunnel, and is the caller's. */
+    TcpSocket detach();
+
+    /** Whether the backend's half of the tunnel has ended already. */
+    boolean inputHasEnded();
+
+    /** Adds what it holds for this exchange alone to the current part of {@code footprint}. */
+    void measure(Footprint footprint);
+
+    void logRefused(Refusal refusal);
+}

@@ -1,0 +1,575 @@
+package io.millrace.proxy.traffic.l4;
+
+import io.millrace.healthcheck.outlier.Answer;
+import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.proxy.backend.pool.ConnectRetry;
+import io.millrace.proxy.backend.pool.EndpointSlot;
+import io.millrace.proxy.backend.pool.FirstCheckWait;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.TableAffinity;
+import io.millrace.proxy.backend.upstream.ConnectFailure;
+import io.millrace.proxy.backend.upstream.Connecting;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.backend.upstream.EndpointUser;
+import io.millrace.proxy.backend.upstream.Prelude;
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.net.egress.LinkLease;
+import io.millrace.proxy.net.loop.ConnectionOwner;
+import io.millrace.proxy.net.loop.ConnectionStatus;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.HolderState;
+import io.millrace.proxy.net.loop.ShedKind;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.SocketHandler;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.Ending;
+import io.millrace.proxy.traffic.accesslog.Ending.By;
+import io.millrace.proxy.traffic.accesslog.Ending.Phase;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.log.TrafficDebug;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection of a tcp listener, from accept until it is relayed.
+ *
+ * <p>Nothing is read from the client before an endpoint is connected: its first bytes wait in the kernel, but for those that were
+ * read with what came before them, such as the header of a proxy in front, and for a few that are read to notice a client that leaves the queue. When no endpoint
+ * can be reached within the pool's connect budget, the client is reset.
+ *
+ * <p>Threading: its worker.
+ */
+public final class TcpDownstream extends ProtocolConnection
+        implements Connecting.Listener, SocketHandler, EndpointUser, EndpointSlot.Waiter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TcpDownstream.class);
+
+    /** A backend that closes an unused connection later than this does so for its idle timeout. */
+    private static final long TURNED_AWAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The heap of a connection with its relay, client and access log record, without its sockets. */
+    private static final int OBJECT_BYTES = 1024;
+
+    /** A queued client that has sent this much is no longer read. */
+    private static final int QUEUED_READ_BYTES = 4096;
+
+    private final TcpSocket socket;
+    private final TcpSettings settings;
+    private final Map<ConnectionFailure, LongAdder> failures;
+    private final long acceptedNanos;
+    private final Passage passage = new Passage();
+    private final Course course = new Course();
+    private Client client;
+
+    /** That of the settings, unless a reload replaced it while the connection was queued. Null until it begins. */
+    private Pool pool;
+
+    /** Null unless the pool has limits. */
+    private EndpointSlot slot;
+
+    /** Whether the connection waits in the queue, or was turned away there. */
+    private boolean queued;
+
+    /** Null where the pool has no table. */
+    private ConnectionSession session;
+
+    private List<Endpoint> tried;
+    private int retryEpoch;
+    private Connecting connecting;
+
+    /** Null unless this connection has had to wait for first health checks. */
+    private FirstCheckWait checkWait;
+
+    private long budgetStartNanos;
+
+    /** Null unless the connection waits for an endpoint to restart. */
+    private ConnectRetry retry;
+
+    /** The endpoint that is being connected to, or that the relay goes to. */
+    private Endpoint target;
+
+    private Relay relay;
+    private AccessRecord record;
+    private By endedBy;
+    private ByteBuf early;
+    private boolean inputEnded;
+
+    /**
+     * Ownership: the socket, which has not begun.
+     *
+     * @param failures counts of the listener's connections that failed
+     */
+    public TcpDownstream(
+            ConnectionOwner owner,
+            Worker worker,
+            TcpSocket socket,
+            TcpSettings settings,
+            Map<ConnectionFailure, LongAdder> failures) {
+        super(owner, worker);
+        this.socket = socket;
+        this.settings = settings;
+        this.failures = failures;
+        this.acceptedNanos = worker.nowNanos();
+        this.budgetStartNanos = acceptedNanos;
+    }
+
+    @Override
+    public boolean begin() {
+        socket.bound(settings.bufferBytes());
+        socket.handler(this);
+        if (!socket.begin(false)) {
+            return false;
+        }
+        start();
+        return true;
+    }
+
+    @Override
+    public void takeOver(Client known) {
+        client = known;
+        socket.handler(this);
+        socket.reading(false);
+        start();
+    }
+
+    private void start() {
+        pool = settings.pool();
+        beginRecord();
+        beginSession();
+        connectNext();
+    }
+
+    private void beginRecord() {
+        course.begin(settings.route().tally(), acceptedNanos, worker.nowNanos());
+        if (TrafficDebug.isEnabled()) {
+            // A closed socket no longer has its peer's address.
+            client();
+        }
+        if (settings.accessLog() != null) {
+            record = new AccessRecord();
+            record.begin(client(), AccessRecord.Spoken.TCP, course);
+            record.pool(pool.name());
+        }
+    }
+
+    private void beginSession() {
+        if (pool.affinityOrNull() instanceof TableAffinity table) {
+            session = ConnectionSession.beginOrNull(pool, table, worker, client());
+        }
+    }
+
+    private Client client() {
+        if (client == null) {
+            client = Client.of(socket);
+        }
+        return client;
+    }
+
+    private void connectNext() {
+        if (retryEpoch != pool.retryEpoch()) {
+            retryEpoch = pool.retryEpoch();
+            tried = null;
+        }
+        long nowNanos = worker.nowNanos();
+        long budgetNanos = pool.timeouts().connectBudget().toNanos() - (nowNanos - budgetStartNanos);
+        boolean awaitsChecks = budgetNanos > 0 && pool.awaitsChecks();
+        Endpoint endpoint = budgetNanos <= 0 ? null : acquireOrNull(nowNanos);
+        if (slot != null && slot.blocked()) {
+            awaitSlot();
+            return;
+        }
+        if (endpoint == null && awaitsChecks && tryAwaitChecks()) {
+            return;
+        }
+        if (endpoint == null && tryWaitForRestart(budgetNanos)) {
+            return;
+        }
+        if (endpoint == null) {
+            pool.counters().unavailable().increment();
+            reset(By.BACKEND);
+            return;
+        }
+        connect(endpoint, nowNanos, budgetNanos);
+    }
+
+    private void connect(Endpoint endpoint, long nowNanos, long budgetNanos) {
+        if (pool.rulesOut(endpoint)) {
+            leave(endpoint);
+            return;
+        }
+        target = endpoint;
+        long timeoutNanos = Math.min(pool.timeouts().connect().toNanos(), budgetNanos);
+        passage.begin(endpoint.traffic(), worker.index(), nowNanos);
+        course.connecting(endpoint.tally(), nowNanos);
+        if (record != null) {
+            record.endpoint(endpoint, pool.tierOf(endpoint));
+        }
+        connecting = new Connecting(worker, endpoint, this);
+        String agreed = client == null ? null : client.agreedOrNull();
+        Prelude prelude = Prelude.ofBytes(proxyHeaderOrNull(pool.sendProxy()), pool.tlsOrNull(), agreed);
+        connecting.start(settings.bufferBytes(), timeoutNanos, prelude);
+    }
+
+    private Endpoint acquireOrNull(long nowNanos) {
+        if (!pool.limited()) {
+            return pickOrNull(nowNanos);
+        }
+        if (slot == null) {
+            slot = new EndpointSlot(worker, pool, this);
+        }
+        return slot.pick(pool, tried, () -> pickOrNull(nowNanos));
+    }
+
+    private void awaitSlot() {
+        queued = true;
+        if (slot.waiting()) {
+            readWhileQueued();
+        } else {
+            reset(By.BACKEND);
+        }
+    }
+
+    /* A FIN behind data may be a half-close that expects a response, so only a client that has sent nothing has left. */
+    private void readWhileQueued() {
+        if (inputEnded && early == null) {
+            reset(By.CLIENT);
+        } else if (!inputEnded) {
+            socket.reading(early == null || early.readableBytes() < QUEUED_READ_BYTES);
+        }
+    }
+
+    /** Time in the queue does not count against the connect budget. */
+    private void leaveQueue() {
+        queued = false;
+        socket.reading(false);
+        budgetStartNanos = worker.nowNanos();
+    }
+
+    @Override
+    public void onSlot(Endpoint endpoint) {
+        leaveQueue();
+        connect(endpoint, budgetStartNanos, pool.timeouts().connectBudget().toNanos());
+    }
+
+    @Override
+    public void onPickAgain(Pool current) {
+        leaveQueue();
+        if (current != pool) {
+            endSession();
+            session = null;
+            pool = current;
+            beginSession();
+        }
+        connectNext();
+    }
+
+    @Override
+    public void onQueueTimeout() {
+        reset(By.BACKEND_TIME);
+    }
+
+    private void releaseSlot() {
+        if (slot != null) {
+            slot.release();
+        }
+    }
+
+    /** The wait does not count against the connect budget. */
+    private boolean tryAwaitChecks() {
+        if (checkWait == null) {
+            checkWait = new FirstCheckWait(worker, pool, () -> {
+                budgetStartNanos = worker.nowNanos();
+                connectNext();
+            });
+        }
+        return checkWait.tryWait();
+    }
+
+    private boolean tryWaitForRestart(long budgetNanos) {
+        if (retry == null) {
+            retry = ConnectRetry.begin(worker, pool, tried, budgetNanos, () -> {
+                tried = null;
+                connectNext();
+            });
+        }
+        return retry != null && retry.trySchedule();
+    }
+
+    private void endRetry() {
+        if (retry != null) {
+            retry.end();
+            retry = null;
+        }
+    }
+
+    /** Goes on with another endpoint. */
+    private void leave(Endpoint endpoint) {
+        passage.end();
+        releaseSlot();
+        if (tried == null) {
+            tried = new ArrayList<>(2);
+        }
+        tried.add(endpoint);
+        connectNext();
+    }
+
+    private Endpoint pickOrNull(long nowNanos) {
+        long key = pool.keyRuleOrNull() == null ? 0 : client().sourceKey().hash();
+        return session == null
+                ? pool.pickOrNull(worker, tried, key, nowNanos)
+                : session.pickOrNull(tried, key, nowNanos);
+    }
+
+    private byte[] proxyHeaderOrNull(SendProxy version) {
+        return version == SendProxy.OFF ? null : client().relayHeaderOrNull(version);
+    }
+
+    @Override
+    public void onConnected(Endpoint endpoint, TcpSocket upstream) {
+        connecting = null;
+        if (pool.rulesOut(endpoint)) {
+            upstream.reset();
+            leave(endpoint);
+            return;
+        }
+        endRetry();
+        long nowNanos = worker.nowNanos();
+        passage.answered(Answer.OK, nowNanos);
+        course.found(endpoint.tally(), nowNanos);
+        endpoint.reached();
+        if (session != null) {
+            session.connected(endpoint);
+        }
+        endpoint.exchanges().increment();
+        LinkLease.countRequest(upstream);
+        long idleNanos = pool.timeouts().relayIdle().toNanos();
+        relay = new Relay(worker, socket, upstream, idleNanos, course, this::relayEnded);
+        relay.keepBackendAlive(pool.config().connections().keepalive());
+        if (session != null && session.readsAnswer()) {
+            relay.showAnswer(in -> session.answered(endpoint, in));
+        }
+        if (early != null) {
+            course.received(early.readableBytes());
+            upstream.write(early, early.readableBytes());
+            upstream.flush();
+            dropEarly();
+        }
+        relay.begin(inputEnded, false);
+    }
+
+    private void relayEnded() {
+        if (turnedAway()) {
+            passage.countError();
+        }
+        passage.end();
+        releaseSlot();
+        endSession();
+        reportEnd(relay.endedByOrNull(), Phase.DATA);
+        ended();
+    }
+
+    /** Whether the backend hung up at once: without a byte, or with an error greeting to a client that has sent nothing. */
+    private boolean turnedAway() {
+        return (course.bytesOut() == 0 || course.bytesIn() == 0)
+                && relay.backendEndedFirst()
+                && passage.ageNanos(worker.nowNanos()) < TURNED_AWAY_NANOS;
+    }
+
+    private void endSession() {
+        if (session != null) {
+            session.end();
+        }
+    }
+
+    private void reportEnd(By whoOrNull, Phase phase) {
+        course.end(worker.nowNanos());
+        worker.reports().ended(course);
+        ConnectionFailure failure = whoOrNull == null ? null : ConnectionFailure.of(whoOrNull, phase);
+        if (failure != null) {
+            failures.get(failure).increment();
+            pool.counters().failures().add(failure.word());
+        }
+        if (TrafficDebug.isEnabled()) {
+            TrafficDebug.ended("connection", client, pool, target, course, failure == null ? null : failure.word());
+        }
+        if (record != null) {
+            record.affinity(session == null ? null : session.outcomeOrNull());
+            record.end(
+                    failure == null ? Ending.COMPLETE : Ending.of(whoOrNull, phase),
+                    failure == null ? null : failure.word());
+            settings.accessLog().write(worker, record);
+            record = null;
+        }
+    }
+
+    private void reset(By who) {
+        if (endedBy == null) {
+            endedBy = who;
+        }
+        socket.reset();
+    }
+
+    private void dropEarly() {
+        if (early != null) {
+            early.release();
+            early = null;
+        }
+    }
+
+    /**
+     * Early bytes: the rest of a read that others began, at most what that read took; and io_uring, unlike the others, reads what
+     * the kernel holds when FIN comes, paused or not.
+     */
+    @Override
+    public void onData(ByteBuf in) {
+        if (early == null) {
+            early = worker.allocator().directBuffer(in.readableBytes());
+        }
+        early.writeBytes(in);
+        if (queued) {
+            readWhileQueued();
+        }
+    }
+
+    @Override
+    public void onTurnEnd() {}
+
+    @Override
+    public void onInputEnd() {
+        inputEnded = true;
+        if (queued) {
+            readWhileQueued();
+        }
+    }
+
+    @Override
+    public void onWritable() {}
+
+    @Override
+    public void onSent() {}
+
+    @Override
+    public boolean excuses(ConnectFailure failure) {
+        return failure.mayBeOwnNetwork() && pool.cutOffSince(worker, acceptedNanos);
+    }
+
+    @Override
+    public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
+        connecting = null;
+        if (!failure.blamesEndpoint()) {
+            passage.end();
+            reset(By.RESOURCES);
+            return;
+        }
+        if (retry == null && !excuses(failure)) {
+            passage.failed(worker.nowNanos());
+        }
+        course.retried();
+        pool.counters().connectFailovers().increment();
+        leave(endpoint);
+    }
+
+    @Override
+    public void disconnectFrom(Predicate<Endpoint> down) {
+        if (target == null || !down.test(target)) {
+            return;
+        }
+        if (relay != null) {
+            relay.reset(By.BACKEND);
+        } else if (connecting != null && socket.open()) {
+            connecting.cancel();
+            connecting = null;
+            leave(target);
+        }
+    }
+
+    @Override
+    public void onOutputFailed() {
+        reset(By.CLIENT);
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        boolean fault = Sockets.isFault(cause);
+        if (fault) {
+            LOG.error("listener {}: connection reset after an internal error", owner().name(), cause);
+        }
+        reset(fault ? By.FAULT : By.CLIENT);
+    }
+
+    @Override
+    public void onClosed() {
+        endRetry();
+        if (checkWait != null) {
+            checkWait.cancel();
+        }
+        if (connecting != null) {
+            connecting.cancel();
+            passage.end();
+        }
+        dropEarly();
+        releaseSlot();
+        endSession();
+        reportEnd(endedBy == null ? By.CLIENT : endedBy, queued ? Phase.QUEUE : Phase.CONNECT);
+        ended();
+    }
+
+    @Override
+    public ConnectionStatus status() {
+        return status(client(), socket, relay == null ? null : IpLiteral.textWithPort(relay.backend()));
+    }
+
+    @Override
+    public void drain() {
+        // A relayed connection has no natural border: it goes on until one of its peers, or abort(), ends it.
+    }
+
+    @Override
+    public void measure(Footprint footprint) {
+        if (!socket.open()) {
+            return;
+        }
+        footprint.add(OBJECT_BYTES + (client == null ? 0 : client.heldBytes()));
+        if (relay != null) {
+            relay.measure(footprint);
+            return;
+        }
+        socket.measure(footprint);
+        footprint.addQueued(early);
+        if (connecting != null) {
+            connecting.measure(footprint);
+        }
+        footprint.endTransfer(begunNanos(), HolderState.WAITING);
+    }
+
+    @Override
+    public void shed(HolderState state, long bytes) {
+        if (relay != null) {
+            relay.shed();
+        } else {
+            worker.memory().countShed(ShedKind.RELAY);
+            dropEarly();
+            reset(By.RESOURCES);
+        }
+    }
+
+    @Override
+    public void abort() {
+        if (relay != null) {
+            relay.reset(By.STOP);
+        } else {
+            reset(By.STOP);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.millrace.proxy.traffic.l4.udp;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What a listener's datagrams came to since it was first configured. Threading: any thread. */
+public record UdpCounters(
+        LongAdder opened,
+        LongAdder untold,
+        Map<FlowEnd, LongAdder> ended,
+        LongAdder clientDatagrams,
+        LongAdder clientBytes,
+        LongAdder endpointDatagrams,
+        LongAdder endpointBytes,
+        Map<Drop, LongAdder> drops) {
+
+    public UdpCounters() {
+        this(
+                new LongAdder(),
+                new LongAdder(),
+                adders(FlowEnd.class),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                adders(Drop.class));
+    }
+
+    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
+        Map<E, LongAdder> adders = new EnumMap<>(type);
+        for (E constant : type.getEnumConstants()) {
+            adders.put(constant, new LongAdder());
+        }
+        return adders;
+    }
+
+    void drop(Drop reason) {
+        drops.get(reason).increment();
+    }
+}

@@ -1,0 +1,277 @@
+package io.millrace.proxy.traffic.l4.udp;
+
+import io.millrace.healthcheck.outlier.Answer;
+import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.UdpLink;
+import io.millrace.proxy.net.socket.UdpLinkHandler;
+import io.millrace.proxy.net.socket.UdpPort;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.client.Client;
+import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
+
+/**
+ * A flow with its socket to the endpoint.
+ *
+ * <p>Threading: the worker of its table. Limits: about 500 bytes of heap with its entries in the table, and a descriptor with
+ * its socket, for which the kernel takes about 4 KiB, and at most its buffers (net.core.rmem_default) for answers that wait.
+ */
+public final class UdpFlow extends Flow implements UdpLinkHandler {
+
+    /** So that a call of hours shows while it lasts, and a question with its answer is one report. */
+    private static final int REPORTED_EACH_BYTES = 64 * 1024;
+
+    private final UdpRelay relay;
+    private final Worker worker;
+    private final UdpPort port;
+    private final InetSocketAddress client;
+    private final InetSocketAddress local;
+    private final Endpoint endpoint;
+    private final FlowSession session;
+    private final UdpSettings settings;
+    private final Passage passage = new Passage();
+    private final int goneBefore;
+    private UdpLink link;
+    private Object routing;
+    private boolean answered;
+
+    /** With {@code requests}: how many more datagrams go here before the next pick. */
+    private int turnLeft;
+
+    /** Whether its turn is over. It then still relays responses, but is no load that balancing should avoid. */
+    private boolean betweenTurns;
+
+    private long bytesTo;
+    private long bytesFrom;
+    private long reportedTo;
+    private long reportedFrom;
+
+    /**
+     * @param port that the client spoke to, at {@code local}
+     * @param session null where the pool has no table
+     * @param settings that it begins with
+     */
+    UdpFlow(
+            FlowKey key,
+            UdpRelay relay,
+            Worker worker,
+            UdpPort port,
+            InetSocketAddress client,
+            InetSocketAddress local,
+            Endpoint endpoint,
+            FlowSession session,
+            UdpSettings settings) {
+        super(key);
+        this.relay = relay;
+        this.worker = worker;
+        this.port = port;
+        this.client = client;
+        this.local = local;
+        this.endpoint = endpoint;
+        this.session = session;
+        this.settings = settings;
+        this.goneBefore = endpoint.timesGone(worker);
+        this.routing = settings.pool().routing();
+    }
+
+    public InetSocketAddress client() {
+        return client;
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    UdpPort port() {
+        return port;
+    }
+
+    /** Has a line written, if there is a log. To be called once, after {@link #release}. */
+    void log(FlowEnd reason) {
+        AccessLog log = settings.accessLog();
+        if (log == null) {
+            return;
+        }
+        Course course = new Course();
+        course.begin(null, begunNanos(), begunNanos());
+        course.received(reportedTo);
+        course.sent(reportedFrom);
+        course.end(worker.nowNanos());
+        AccessRecord record = new AccessRecord();
+        record.begin(Client.of(client, local), Spoken.UDP, course);
+        record.datagrams(clientDatagrams(), answers());
+        record.pool(settings.pool().name());
+        record.endpoint(endpoint, settings.pool().tierOf(endpoint));
+        record.affinity(session == null ? null : session.outcomeOrNull());
+        record.end(reason.ending(), reason.failureOrNull());
+        if (confirmed()) {
+            log.write(worker, record);
+        } else {
+            log.writeSparingly(worker, record);
+        }
+    }
+
+    /** Counts as traffic of the endpoint from here on. */
+    void begin(long nowNanos) {
+        passage.begin(endpoint.traffic(), worker.index(), nowNanos);
+    }
+
+    /** The endpoint was picked for the client's next {@code datagrams}. */
+    void beginTurn(int datagrams, long nowNanos) {
+        turnLeft = datagrams;
+        if (betweenTurns) {
+            betweenTurns = false;
+            answered = false;
+            begin(nowNanos);
+        }
+    }
+
+    boolean hasTurn() {
+        return turnLeft > 0;
+    }
+
+    /** Takes over the socket to the endpoint. */
+    void link(UdpLink opened) {
+        link = opened;
+        endpoint.exchanges().increment();
+    }
+
+    /** It ends because neither side has spoken. Call it before {@link #release}. */
+    void onIdle() {
+        if (session != null) {
+            session.onIdle();
+        }
+    }
+
+    /** Gives back what it holds. */
+    void release() {
+        report();
+        if (link != null) {
+            link.close();
+        }
+        if (session != null) {
+            session.end();
+        }
+        passage.end();
+    }
+
+    /** Whether the endpoint may get more of this flow: it is not down, not gone from the configuration, and not ejected. */
+    boolean usable(Pool pool) {
+        if (endpoint.timesGone(worker) != goneBefore || endpoint.retired()) {
+            return false;
+        }
+        Object current = pool.routing();
+        if (routing == current) {
+            return true;
+        }
+        routing = current;
+        return pool.keeps(endpoint);
+    }
+
+    /** Lets others know where the client goes, once it is no forged one. */
+    void tell() {
+        if (session != null && lasting(worker.coarseNanos())) {
+            session.tell(endpoint, worker);
+        } else {
+            prolongSession();
+        }
+    }
+
+    private void prolongSession() {
+        if (session != null && begunAWhileAgo(worker.coarseNanos())) {
+            session.prolong();
+        }
+    }
+
+    boolean sendToEndpoint(ByteBuf payload) {
+        int bytes = payload.readableBytes();
+        boolean sent = link.send(payload);
+        if (sent) {
+            bytesTo += bytes;
+            reportMuch();
+        }
+        if (turnLeft > 0 && --turnLeft == 0) {
+            betweenTurns = true;
+            passage.end();
+        }
+        return sent;
+    }
+
+    private void reportMuch() {
+        if (bytesTo + bytesFrom >= REPORTED_EACH_BYTES) {
+            report();
+        }
+    }
+
+    private void report() {
+        if (bytesTo + bytesFrom > 0) {
+            worker.reports().carried(endpoint.tally(), bytesTo, bytesFrom);
+            reportedTo += bytesTo;
+            reportedFrom += bytesFrom;
+            bytesTo = 0;
+            bytesFrom = 0;
+        }
+    }
+
+    boolean sendToClient(ByteBuf payload) {
+        return port.send(payload, local, client);
+    }
+
+    /** The endpoint has spoken: it is there. */
+    void noteAnswer(long nowNanos) {
+        if (!answered) {
+            answered = true;
+            if (betweenTurns) {
+                countLateAnswer(nowNanos);
+            } else {
+                passage.answered(Answer.OK, nowNanos);
+            }
+            endpoint.reached();
+            if (session != null) {
+                session.accepted(endpoint);
+            }
+        }
+    }
+
+    private void countLateAnswer(long nowNanos) {
+        long sentNanos = passage.sentNanos();
+        begin(nowNanos);
+        passage.sent(sentNanos);
+        passage.answered(Answer.OK, nowNanos);
+        passage.end();
+    }
+
+    /** The endpoint cannot be reached: counts against it, and it is left out for a moment. */
+    void noteUnreachable(String phrase, long nowNanos) {
+        if (betweenTurns) {
+            begin(nowNanos);
+        }
+        passage.failed(nowNanos);
+        endpoint.connectFailures().increment();
+        endpoint.unreachable(phrase, nowNanos);
+    }
+
+    @Override
+    public void onDatagram(ByteBuf payload) {
+        bytesFrom += payload.readableBytes();
+        reportMuch();
+        prolongSession();
+        relay.onAnswer(this, payload);
+    }
+
+    @Override
+    public void onUnreachable(String phrase) {
+        relay.onUnreachable(this, phrase);
+    }
+
+    @Override
+    public void onFailed(Throwable fault) {
+        relay.onFailed(this, fault);
+    }
+}

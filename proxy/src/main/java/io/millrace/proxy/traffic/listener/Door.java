@@ -1,0 +1,33 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.config.TcpKeepalive;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/** What one worker has of a {@link BoundSocket}. Threading: any thread but a worker's. */
+interface Door {
+
+    /** Binds, and waits until that is done. Nothing comes in yet. */
+    void bind(InetSocketAddress address) throws IOException;
+
+    /** The bound address. */
+    InetSocketAddress address();
+
+    /** Sets TCP keepalive for later connections. Datagrams have none. */
+    default void keepAlive(TcpKeepalive keepalive) {}
+
+    /** Begins to take in what comes, soon. */
+    void start();
+
+    /** Serves addresses, too, that the machine got since it was bound. Connections need nothing for that. */
+    default void followAddresses() {}
+
+    /** What comes in belongs to another listener from now on. A connection goes on with the one that it came to. */
+    default void handedOver() {}
+
+    /** Takes in nothing new. What came in before goes on. */
+    void shut();
+
+    /** Ends, and waits until that is done; connections that came in before go on, flows of datagrams do not. No effect when closed. */
+    void close();
+}

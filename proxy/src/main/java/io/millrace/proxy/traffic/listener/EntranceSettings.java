@@ -1,0 +1,40 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.traffic.client.Networks;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What is settled on each connection of a listener before its protocol begins, as of one configuration.
+ *
+ * @param proxyHeader null where no header of a proxy in front is expected
+ * @param clients who may connect; null for everybody
+ * @param tls null where TLS does not end here
+ * @param names pools by the name of the server; null where a client's name does not decide
+ */
+public record EntranceSettings(ProxyHeaderRule proxyHeader, Networks clients, ServerTls tls, ServerNames names) {
+
+    /** The protocol begins with the first byte. */
+    public static final EntranceSettings NONE = new EntranceSettings(null, null, null, null);
+
+    /** The steps of one connection, in their order; empty where its protocol begins with the first byte. */
+    List<Step> newSteps() {
+        if (equals(NONE)) {
+            return List.of();
+        }
+        List<Step> steps = new ArrayList<>(3);
+        if (proxyHeader != null) {
+            steps.add(new ProxyHeaderStep(proxyHeader));
+        }
+        if (clients != null) {
+            steps.add(new AccessStep(clients));
+        }
+        if (tls != null) {
+            steps.add(new TlsStep(tls, names));
+        } else if (names != null) {
+            steps.add(new PassthroughStep(names));
+        }
+        return steps;
+    }
+}

@@ -1,0 +1,317 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.backend.pool.PoolRoute;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.net.bandwidth.BandwidthGroup;
+import io.millrace.proxy.net.bandwidth.ThrottledSocket;
+import io.millrace.proxy.net.loop.ConnectionOwner;
+import io.millrace.proxy.net.loop.DownstreamConnection;
+import io.millrace.proxy.net.loop.LogBudget;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.net.tls.Alpn;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.http.Http1Downstream;
+import io.millrace.proxy.traffic.http.Http2Downstream;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.LastWords;
+import io.millrace.proxy.traffic.l4.ConnectionFailure;
+import io.millrace.proxy.traffic.l4.TcpDownstream;
+import io.millrace.proxy.traffic.l4.TcpSettings;
+import io.millrace.proxy.traffic.l4.udp.UdpCounters;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A listener as it runs: admits connections and counts them. It outlives reloads under its name; what it does with a
+ * connection is looked up in the running configuration each time.
+ *
+ * <p>Threading: any worker.
+ */
+public final class Listener implements ConnectionOwner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
+
+    private final String name;
+    private final Protocol protocol;
+    private final Supplier<Map<String, ListenerSettings>> running;
+    private final Admission process;
+    private final List<HttpWorker> httpWorkers;
+    private final AtomicInteger open = new AtomicInteger();
+    private final LongAdder accepted = new LongAdder();
+    private final LongAdder refused = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final Map<EntranceFailure, LongAdder> entranceFailures = adders(EntranceFailure.class);
+    private final Map<ConnectionFailure, LongAdder> connectionFailures = adders(ConnectionFailure.class);
+    private final HttpCounters httpCounters = new HttpCounters();
+    private final TlsCounters tlsCounters = new TlsCounters();
+    private final ConcurrentMap<Integer, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
+    private final UdpSide udp;
+    private final LogBudget refusalLog = new LogBudget();
+    private final LogBudget entranceLog = new LogBudget();
+    private final LogBudget faultLog = new LogBudget();
+    private final Supplier<HttpSettings> httpSettings = () -> http(settings());
+    private volatile Latest latest = new Latest(null, null);
+    private volatile BandwidthGroup bandwidthGroup;
+
+    /** What was found last, and where. */
+    private record Latest(Map<String, ListenerSettings> running, ListenerSettings settings) {}
+
+    /** @param running the settings of the running configuration by listener name; another map for each configuration */
+    public Listener(
+            String name,
+            Protocol protocol,
+            Supplier<Map<String, ListenerSettings>> running,
+            Admission process,
+            List<HttpWorker> httpWorkers) {
+        this.name = name;
+        this.protocol = protocol;
+        this.running = running;
+        this.process = process;
+        this.httpWorkers = httpWorkers;
+        this.udp =
+                new UdpSide(name, () -> ((ListenerSettings.Udp) settings()).udp(), this::bandwidthGroupOrNull, process);
+    }
+
+    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
+        Map<E, LongAdder> adders = new EnumMap<>(type);
+        for (E each : type.getEnumConstants()) {
+            adders.put(each, new LongAdder());
+        }
+        return adders;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    public Protocol protocol() {
+        return protocol;
+    }
+
+    public int open() {
+        return open.get();
+    }
+
+    public BandwidthGroup bandwidthGroupOrNull() {
+        return bandwidthGroup;
+    }
+
+    /** Open connections follow the change, except those that were accepted without a group. */
+    public void bandwidthGroup(BandwidthGroup groupOrNull) {
+        bandwidthGroup = groupOrNull;
+    }
+
+    UdpSide udp() {
+        return udp;
+    }
+
+    /** Flows of datagrams that are open. */
+    public int flows() {
+        return udp.open();
+    }
+
+    public UdpCounters udpCounters() {
+        return udp.counters();
+    }
+
+    public LongAdder accepted() {
+        return accepted;
+    }
+
+    /** Connections turned away because a limit was reached. */
+    public LongAdder refused() {
+        return refused;
+    }
+
+    /** Connections that were admitted and could not begin: the loop did not take them, or a fault of the program. */
+    public LongAdder failed() {
+        return failed;
+    }
+
+    /** Connections that ended before their protocol began, by reason. */
+    public Map<EntranceFailure, LongAdder> entranceFailures() {
+        return entranceFailures;
+    }
+
+    /** Connections that carried bytes, or were to, and failed, by reason; none of HTTP. */
+    public Map<ConnectionFailure, LongAdder> connectionFailures() {
+        return connectionFailures;
+    }
+
+    public HttpCounters httpCounters() {
+        return httpCounters;
+    }
+
+    public TlsCounters tlsCounters() {
+        return tlsCounters;
+    }
+
+    /** The TLS handshakes in progress on {@code worker}. Threading: that worker. */
+    HandshakeQueue handshakes(Worker worker) {
+        return handshakes.computeIfAbsent(worker.index(), unseen -> new HandshakeQueue(tlsCounters));
+    }
+
+    /** The settings to use now: of the running configuration, or the last ones where that has no such listener any more. */
+    ListenerSettings settings() {
+        Latest known = latest;
+        Map<String, ListenerSettings> all = running.get();
+        if (known.running() != all) {
+            known = new Latest(all, settingsIn(all, known.settings()));
+            latest = known;
+        }
+        return known.settings();
+    }
+
+    private ListenerSettings settingsIn(Map<String, ListenerSettings> all, ListenerSettings known) {
+        ListenerSettings current = all.get(name);
+        boolean unfit = current == null || known != null && known.getClass() != current.getClass();
+        return unfit ? known : current;
+    }
+
+    /** Remembers the running settings, for connections that come when the running configuration has no such listener. */
+    public void rememberSettings() {
+        settings();
+    }
+
+    /** Admits a connection, or turns it away. Ownership: takes the socket, which has not begun. */
+    void accept(Worker worker, TcpSocket client) {
+        ListenerSettings settings = settings();
+        if (!tryEnter(settings)) {
+            turnAway(worker, client, settings);
+            return;
+        }
+        TcpSocket socket =
+                bandwidthGroup == null ? client : new ThrottledSocket(worker, client, this::bandwidthGroupOrNull);
+        accepted.increment();
+        worker.memory().noteGrowth(Sockets.CONNECTION_BYTES);
+        DownstreamConnection connection;
+        try {
+            connection = arrival(worker, socket, settings);
+        } catch (RuntimeException | Error e) {
+            leave();
+            fail(worker, socket, e);
+            return;
+        }
+        worker.connections().add(connection);
+        begin(worker, socket, connection);
+    }
+
+    private void begin(Worker worker, TcpSocket socket, DownstreamConnection connection) {
+        try {
+            if (!connection.begin()) {
+                failed.increment();
+                connection.neverBegan();
+            }
+        } catch (RuntimeException | Error e) {
+            fail(worker, socket, e);
+            connection.neverBegan();
+        }
+    }
+
+    /** A fault of the program's own costs this connection, and not those behind it. */
+    private void fail(Worker worker, TcpSocket socket, Throwable fault) {
+        failed.increment();
+        logFault(worker, fault);
+        socket.close();
+    }
+
+    /** A fault of the program's own, told once in a while. */
+    void logFault(Worker worker, Throwable fault) {
+        if (faultLog.tryTake(worker.coarseNanos())) {
+            LOG.error("listener {}: connection closed after an internal error", name, fault);
+        }
+    }
+
+    /** Why a connection ended before its protocol began, told once in a while. */
+    void logRefused(Worker worker, Client client, String reason) {
+        if (entranceLog.tryTake(worker.coarseNanos())) {
+            LOG.info("listener {}: connection of {} refused: {}", name, client, reason);
+        }
+    }
+
+    private void leave() {
+        open.decrementAndGet();
+        process.leave();
+    }
+
+    private boolean tryEnter(ListenerSettings settings) {
+        int limit = settings.maxConnections() == 0 ? Integer.MAX_VALUE : settings.maxConnections();
+        if (!Admission.tryEnter(open, limit)) {
+            return false;
+        }
+        if (!process.tryEnter()) {
+            open.decrementAndGet();
+            return false;
+        }
+        return true;
+    }
+
+    private DownstreamConnection arrival(Worker worker, TcpSocket socket, ListenerSettings settings) {
+        List<Step> steps = settings.entrance().newSteps();
+        return steps.isEmpty()
+                ? newConnection(worker, socket, null)
+                : new Entrance(this, this::newConnection, worker, socket, settings.bufferBytes(), steps);
+    }
+
+    /**
+     * A connection of this listener's protocol. Ownership: the socket is the connection's once that has begun, or taken over.
+     *
+     * <p>Without TLS, HTTP/2 shows in the first bytes that HTTP/1.1 reads.
+     *
+     * @param routeOrNull the route of a connection that carries bytes, where it is settled already
+     */
+    ProtocolConnection newConnection(Worker worker, TcpSocket socket, PoolRoute routeOrNull) {
+        if (settings() instanceof ListenerSettings.Tcp tcp) {
+            TcpSettings settled = routeOrNull == null ? tcp.tcp() : tcp.tcp().with(routeOrNull);
+            return new TcpDownstream(this, worker, socket, settled, connectionFailures);
+        }
+        HttpWorker http = httpWorkers.get(worker.index());
+        return Alpn.choseHttp2(socket)
+                ? new Http2Downstream(this, http, socket, httpCounters, httpSettings)
+                : new Http1Downstream(this, http, socket, httpCounters, httpSettings);
+    }
+
+    private static HttpSettings http(ListenerSettings settings) {
+        return ((ListenerSettings.Http) settings).http();
+    }
+
+    private void turnAway(Worker worker, TcpSocket socket, ListenerSettings settings) {
+        refused.increment();
+        if (refusalLog.tryTake(worker.coarseNanos())) {
+            LOG.warn(
+                    "listener {}: connection turned away, {} open here, {} in all (limits: {}, {})",
+                    name,
+                    open.get(),
+                    process.open(),
+                    settings.maxConnections(),
+                    process.limit());
+        }
+        boolean readsHttp =
+                settings instanceof ListenerSettings.Http && settings.entrance().tls() == null;
+        if (readsHttp && process.tryBeginFarewell()) {
+            LastWords.overloaded(worker, socket, process::farewellEnded);
+        } else {
+            socket.reset();
+        }
+    }
+
+    @Override
+    public void onConnectionEnded(Worker worker, DownstreamConnection connection) {
+        worker.connections().remove(connection);
+        leave();
+    }
+}

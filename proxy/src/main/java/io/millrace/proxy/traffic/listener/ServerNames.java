@@ -1,0 +1,39 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.backend.pool.PoolRoute;
+import io.millrace.proxy.net.tls.Alert;
+import io.millrace.proxy.net.tls.ClientHello;
+import io.millrace.proxy.traffic.route.RouteTable;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The pools of a listener by the names that clients ask for before anything is encrypted.
+ *
+ * <p>Threading: immutable. Why: the table of HTTP, so that a host means the same to all listeners; a client that says no name is one
+ * for the routes without host.
+ *
+ * @param routes with hosts alone
+ */
+public record ServerNames(RouteTable<PoolRoute> routes) {
+
+    private static final byte[] NO_NAME = new byte[0];
+
+    /** Null where no route is for the name. */
+    PoolRoute routeOrNull(String serverNameOrNull) {
+        byte[] name = serverNameOrNull == null ? NO_NAME : serverNameOrNull.getBytes(StandardCharsets.US_ASCII);
+        return routes.match(name, 0, name.length, 0, 0);
+    }
+
+    /** Settles the pool of a connection, or refuses it. Returns whether it goes on. */
+    boolean choose(Entrance entrance, ClientHello hello) {
+        String name = hello.serverNameOrNull();
+        PoolRoute route = routeOrNull(name);
+        if (route == null) {
+            String reason = name == null ? "no route for a client that says no name" : "no route for the name " + name;
+            Greeting.refuse(entrance, EntranceFailure.UNKNOWN_NAME, reason, Alert.UNRECOGNIZED_NAME);
+            return false;
+        }
+        entrance.route(route);
+        return true;
+    }
+}

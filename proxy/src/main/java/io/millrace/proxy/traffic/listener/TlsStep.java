@@ -1,0 +1,133 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.net.tls.Alert;
+import io.millrace.proxy.net.tls.ClientHello;
+import io.millrace.proxy.net.tls.HandshakeListener;
+import io.millrace.proxy.net.tls.HandshakeProblem;
+import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.net.tls.TlsFacts;
+import io.millrace.proxy.net.tls.TlsSocket;
+import io.netty.buffer.ByteBuf;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/**
+ * The TLS handshake of a connection whose TLS ends here, from the client's first byte on.
+ *
+ * <p>Time: one limit for all of it. Limits: the listener's number of handshakes in progress, from the client's whole first message on,
+ * see {@link HandshakeQueue}.
+ */
+final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
+
+    /*
+     *   HELLO: the entrance reads the first message, by which certificate and pool are chosen
+     *     │ the message goes on to a TLS socket, put over the entrance's
+     *   HANDSHAKE: the TLS socket reads; the entrance is its handler and hears of nothing but its end
+     *     │ onHandshake
+     *   done: the protocol reads from the TLS socket
+     */
+    private final ServerTls tls;
+    private final ServerNames namesOrNull;
+    private final Greeting greeting = new Greeting();
+    private Entrance entrance;
+    private String serverName;
+    private SSLEngine engine;
+    private HandshakeQueue inProgress;
+
+    /** @param namesOrNull null where all clients go the same way */
+    TlsStep(ServerTls tls, ServerNames namesOrNull) {
+        this.tls = tls;
+        this.namesOrNull = namesOrNull;
+    }
+
+    @Override
+    public long limitNanos() {
+        return tls.handshakeTimeoutNanos();
+    }
+
+    @Override
+    public void begin(Entrance owner) {
+        entrance = owner;
+        inProgress = owner.listener().handshakes(owner.worker());
+    }
+
+    /** A place among the handshakes in progress is for who has said hello: connections that say nothing must not take them all. */
+    private boolean takePlace() {
+        boolean taken =
+                inProgress.tryEnter(this, tls.maxHandshakes(), entrance.worker().coarseNanos());
+        if (!taken) {
+            int others = entrance.listener().tlsCounters().inProgress();
+            entrance.refuse(EntranceFailure.TOO_MANY_HANDSHAKES, others + " handshakes are in progress already");
+        }
+        return taken;
+    }
+
+    @Override
+    public void giveWay() {
+        entrance.refuse(
+                EntranceFailure.TOO_MANY_HANDSHAKES, "it was silent in its handshake, and others wait for its place");
+    }
+
+    @Override
+    public void onData(Entrance owner, ByteBuf in) {
+        ClientHello hello = greeting.takeOrNull(entrance, in);
+        if (hello != null && (namesOrNull == null || namesOrNull.choose(entrance, hello)) && takePlace()) {
+            shakeHands(hello);
+        }
+    }
+
+    private void shakeHands(ClientHello hello) {
+        if (!tls.speaksOneOf(hello.protocols())) {
+            String reason = "none of the protocols that it offers is spoken here";
+            Greeting.refuse(entrance, EntranceFailure.HANDSHAKE_FAILED, reason, Alert.NO_APPLICATION_PROTOCOL);
+            return;
+        }
+        serverName = hello.serverNameOrNull();
+        engine = tls.newEngineOrNull(entrance.worker().allocator(), serverName, hello.ecdsa());
+        if (engine == null) {
+            String reason = "no certificate for the name " + serverName;
+            Greeting.refuse(entrance, EntranceFailure.UNKNOWN_NAME, reason, Alert.UNRECOGNIZED_NAME);
+            return;
+        }
+        TcpSocket lower = entrance.socket();
+        entrance.socket(new TlsSocket(entrance.worker(), lower, engine, this));
+        entrance.passOnTo(lower, greeting.taken());
+    }
+
+    @Override
+    public void onHandshake(TlsSocket socket) {
+        try {
+            TlsFacts facts =
+                    TlsFacts.of(tls, engine, serverName, WallClock.source().instant());
+            entrance.client(entrance.client().secured(facts));
+        } catch (SSLException e) {
+            entrance.refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(e));
+            return;
+        }
+        entrance.listener().tlsCounters().done().increment();
+        entrance.stepDone();
+    }
+
+    @Override
+    public void onHandshakeFailed(Throwable cause) {
+        if (Sockets.isFault(cause) || !(cause instanceof SSLException)) {
+            entrance.onFailed(cause);
+        } else {
+            entrance.refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(cause), Entrance.NO_WORDS);
+        }
+    }
+
+    @Override
+    public int heldBytes() {
+        return greeting.heldBytes();
+    }
+
+    @Override
+    public void dispose() {
+        greeting.dispose();
+        inProgress.leave(this);
+    }
+}

@@ -1,0 +1,34 @@
+package io.millrace.proxy.traffic.policy;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The policies of a route that act on the way to the backend.
+ *
+ * @param edits of the request's headers: the listener's, then the route's
+ */
+@NullMarked
+public record Forwarding(
+        List<HeaderEdits> edits,
+        @Nullable BodyLimit bodyLimit,
+        RouteTimeouts timeouts,
+        @Nullable Retries retries) {
+
+    public static final Forwarding PLAIN = new Forwarding(List.of(), null, RouteTimeouts.INHERITED, null);
+
+    public Forwarding {
+        edits = List.copyOf(edits);
+    }
+
+    /** Applies the header edits. Call it once, after the session and hash keys have been read. */
+    public void edit(Request request) {
+        for (int i = 0; i < edits.size(); i++) {
+            if (i == 0) {
+                request.beginEdits();
+            }
+            edits.get(i).apply(request);
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.backend.pool.Pool;
+import org.jspecify.annotations.NullMarked;
+
+/** An action that sends the request to a backend. */
+@NullMarked
+public sealed interface ProxyAction extends Action permits Forward, Split {
+
+    Pool pool(Request request);
+}

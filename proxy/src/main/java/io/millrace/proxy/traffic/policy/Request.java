@@ -1,0 +1,278 @@
+package io.millrace.proxy.traffic.policy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.proxy.backend.pool.KeyRule;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request as policies see it.
+ *
+ * <p>Threading: the worker of the client's connection. The object is reused, so a policy must not keep it.
+ */
+@NullMarked
+public final class Request {
+
+    /** The exchange that runs the plan. */
+    public interface Owner {
+
+        /** A pause has ended with this decision. */
+        void onResumed(Decision decision);
+
+        /** A filter has thrown an exception after a pause. */
+        void onFault(RuntimeException fault);
+
+        Networks trustedProxies();
+
+        /** Whether the headers of a trusted proxy say that the original client used TLS. */
+        boolean forwardedSecure();
+
+        /** Whether the backend gets a header of this name as things stand, also if the proxy generates it. */
+        boolean willSend(HeaderName name);
+
+        /** Whether the client has a sticky session with this pool. */
+        boolean hasSession(Pool pool);
+
+        long hashKey(KeyRule rule);
+
+        /** Sends a request without a body and reports its response once. Returns what cancels it. */
+        Runnable sendSubrequest(RoutePlan plan, String head, long timeoutNanos, Consumer<SubrequestResponse> listener);
+    }
+
+    private final Worker worker;
+    private final Owner owner;
+
+    private @Nullable RoutePlan plan;
+    private @Nullable RequestHead head;
+    private @Nullable Client client;
+    private @Nullable AccessRecord record;
+    private @Nullable Pause pause;
+    private boolean trusted;
+    private @Nullable Client realClient;
+    private @Nullable String user;
+    private @Nullable List<String> responseCookies;
+
+    /** The headers from this index on were added by header edits. */
+    private int firstEdit;
+
+    /** The index of the plan's next request filter. */
+    int nextFilter;
+
+    public Request(Worker worker, Owner owner) {
+        this.worker = worker;
+        this.owner = owner;
+    }
+
+    /** Starts the next request. {@code head} is null if it could not be parsed, {@code record} if it is not logged. */
+    public void begin(
+            RoutePlan plan, @Nullable RequestHead head, Client client, boolean trusted, @Nullable AccessRecord record) {
+        this.plan = plan;
+        this.head = head;
+        this.client = client;
+        this.trusted = trusted;
+        this.record = record;
+        nextFilter = 0;
+        firstEdit = Integer.MAX_VALUE;
+        realClient = null;
+        user = null;
+        responseCookies = null;
+        if (record != null && record.wantsRealClient()) {
+            record.realClient(realClient());
+        }
+    }
+
+    /** The head goes back to its pool, so no further request filter runs. Cancels a pause. */
+    public void releaseHead() {
+        head = null;
+        Pause cancelled = pause;
+        if (cancelled != null) {
+            pause = null;
+            cancelled.cancel();
+        }
+    }
+
+    public RoutePlan plan() {
+        return requireNonNull(plan);
+    }
+
+    /** False only in a response filter: for a request that could not be parsed, or an error after the response began. */
+    public boolean hasHead() {
+        return head != null;
+    }
+
+    public RequestHead head() {
+        return requireNonNull(head);
+    }
+
+    public Client client() {
+        return requireNonNull(client);
+    }
+
+    /** Whether the client is a trusted proxy. */
+    public boolean trusted() {
+        return trusted;
+    }
+
+    /** The client behind trusted proxies, or else {@link #client}. Use only its address. */
+    public Client realClient() {
+        if (!trusted) {
+            return client();
+        }
+        if (realClient == null) {
+            realClient = head == null ? client() : RealClient.behind(client(), head, owner.trustedProxies());
+        }
+        return realClient;
+    }
+
+    /** Whether the original client used TLS, here or at a trusted proxy. */
+    public boolean secure() {
+        return client().secure() || (trusted && head != null && owner.forwardedSecure());
+    }
+
+    /** The authenticated user, one character for each byte. */
+    public @Nullable String user() {
+        return user;
+    }
+
+    public void setUser(String name) {
+        user = name;
+        if (record != null) {
+            record.user(name);
+        }
+    }
+
+    /** Adds a Set-Cookie header to whatever response the request gets. */
+    public void addResponseCookie(String value) {
+        if (responseCookies == null) {
+            responseCookies = new ArrayList<>();
+        }
+        responseCookies.add(value);
+    }
+
+    /** Null if there are none. */
+    public @Nullable List<String> responseCookies() {
+        return responseCookies;
+    }
+
+    public Worker worker() {
+        return worker;
+    }
+
+    /** The index in {@link #head} of the first header with this name, or -1. */
+    public int find(HeaderName name) {
+        return head == null ? -1 : head.find(name);
+    }
+
+    /** The value of the first header with this name, one character for each byte. */
+    public @Nullable String header(HeaderName name) {
+        int field = find(name);
+        return field < 0 ? null : head().value(field);
+    }
+
+    /** Replaces all headers with this name. Later filters, variables and the backend see the new value only. */
+    public void setHeader(HeaderName name, String value) {
+        removeHeader(name);
+        addHeader(name, value);
+    }
+
+    public void addHeader(HeaderName name, String value) {
+        head().add(name, value);
+    }
+
+    /** Removes all headers with this name or an alias of it, also from the view of later filters and variables. */
+    public void removeHeader(HeaderName name) {
+        RequestHead edited = head();
+        for (int field = 0; field < edited.fieldCount(); field++) {
+            if (name.matchesAlias(edited, field)) {
+                edited.erase(field);
+            }
+        }
+        edited.suppress(name.kind());
+    }
+
+    /** Header edits follow, which variables do not see. */
+    void beginEdits() {
+        firstEdit = head().fieldCount();
+    }
+
+    /** Like {@link #find}, but as it was before header edits, and also for headers that are not forwarded. */
+    int findUnedited(HeaderName name) {
+        for (int field = 0; head != null && field < Math.min(firstEdit, head.fieldCount()); field++) {
+            if (name.matches(head, field)) {
+                return field;
+            }
+        }
+        return -1;
+    }
+
+    Owner owner() {
+        return owner;
+    }
+
+    @Nullable
+    AccessRecord logRecord() {
+        return record;
+    }
+
+    /** Counts what a policy did, and adds it to the request's line in the access log. */
+    public void record(PolicyCounter counter) {
+        counter.increment();
+        if (record != null) {
+            record.policy(counter.label());
+        }
+    }
+
+    /** Makes the pause that the calling filter returns. The client gets 504 if it lasts longer than the timeout. */
+    public Pause pause(long timeoutNanos) {
+        Pause started = new Pause(this, timeoutNanos);
+        pause = started;
+        return started;
+    }
+
+    /**
+     * Makes a pause that sends a request to the pool of {@code plan}, and ends with the decision of {@code next}.
+     *
+     * @param head a complete HTTP/1.1 request head without a body, one character for each byte
+     */
+    public Pause subrequest(
+            RoutePlan plan, String head, long timeoutNanos, BiFunction<Request, SubrequestResponse, Decision> next) {
+        // The subrequest's own timeout comes first, so that the policy sees it.
+        Pause started = pause(2 * timeoutNanos + TimeUnit.SECONDS.toNanos(1));
+        started.onCancel(owner.sendSubrequest(
+                plan, head, timeoutNanos, response -> started.resume(request -> next.apply(request, response))));
+        return started;
+    }
+
+    /** Ends a pause by running {@code next}. Returns false if the request no longer waits for it. */
+    boolean resume(Pause ended, RequestFilter next) {
+        if (!ended.equals(pause)) {
+            return false;
+        }
+        pause = null;
+        Decision decision;
+        try {
+            decision = next.apply(this);
+            if (decision == Decision.CONTINUE) {
+                decision = plan().filter(this);
+            }
+        } catch (RuntimeException fault) {
+            owner.onFault(fault);
+            return true;
+        }
+        owner.onResumed(decision);
+        return true;
+    }
+}

@@ -1,0 +1,21 @@
+package io.millrace.proxy.traffic.policy;
+
+import org.jspecify.annotations.NullMarked;
+
+/** A policy that sees a request before the route's action. It runs on the event loop and must not block. */
+@NullMarked
+@FunctionalInterface
+public interface RequestFilter {
+
+    Decision apply(Request request);
+
+    /** Whether it uses variables that only a log record holds, so that requests need one even without an access log. */
+    default boolean needsRecord() {
+        return false;
+    }
+
+    /** Whether it is a rate limit, which also counts requests that a backend may read as its route's. */
+    default boolean limitsRate() {
+        return false;
+    }
+}

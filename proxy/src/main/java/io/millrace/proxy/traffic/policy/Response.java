@@ -1,0 +1,105 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The head of a response as response filters see it. Threading: the event loop; valid only during the call. */
+@NullMarked
+public final class Response {
+
+    private static final HeaderName CONTENT_LENGTH = HeaderName.of("Content-Length");
+
+    private @Nullable ResponseHead head;
+    private @Nullable LocalResponse local;
+    private @Nullable BodyTransform transform;
+    private boolean toHead;
+    private boolean hasBody;
+
+    /** Starts the next response; {@code local} is null for a backend's. */
+    public void begin(ResponseHead head, @Nullable LocalResponse local, boolean toHead, boolean hasBody) {
+        this.head = head;
+        this.local = local;
+        this.toHead = toHead;
+        this.hasBody = hasBody;
+        transform = null;
+    }
+
+    public ResponseHead head() {
+        return Objects.requireNonNull(head);
+    }
+
+    public int status() {
+        return head().status();
+    }
+
+    /** The local response that is being sent; null for a backend's. */
+    public @Nullable LocalResponse local() {
+        return local;
+    }
+
+    public boolean isLocal() {
+        return local != null;
+    }
+
+    /** Whether this is one of Millrace's own errors. */
+    public boolean isError() {
+        return local != null && local.isError();
+    }
+
+    /** False for a response to HEAD, and for a status without a body. */
+    public boolean hasBody() {
+        return hasBody;
+    }
+
+    /** The declared length of the body, or -1. */
+    public long contentLength() {
+        return head().contentLength();
+    }
+
+    /** The index in {@link #head} of the first header with this name, or -1. */
+    public int find(HeaderName name) {
+        return head().find(name);
+    }
+
+    /** The value of the first header with this name, one character for each byte. */
+    public @Nullable String header(HeaderName name) {
+        int field = find(name);
+        return field < 0 ? null : head().value(field);
+    }
+
+    public void setHeader(HeaderName name, String value) {
+        removeHeader(name);
+        addHeader(name, value);
+    }
+
+    public void addHeader(HeaderName name, String value) {
+        head().add(name, value);
+    }
+
+    public void removeHeader(HeaderName name) {
+        for (int field = find(name); field >= 0; field = find(name)) {
+            head().drop(field);
+        }
+    }
+
+    /** Sends {@code other}, whose body must be in memory, instead. Later filters see the new response. */
+    public void replace(LocalResponse other) {
+        other.writeTo(head());
+        local = other;
+        hasBody = head().framing(toHead) != BodyFraming.NONE;
+    }
+
+    /** Passes the body through {@code with}, and removes Content-Length. At most one filter may do so. */
+    public void transform(BodyTransform with) {
+        transform = with;
+        removeHeader(CONTENT_LENGTH);
+    }
+
+    public @Nullable BodyTransform transform() {
+        return transform;
+    }
+}

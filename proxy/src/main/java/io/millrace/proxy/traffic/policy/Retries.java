@@ -1,0 +1,35 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.config.RetriesConfig;
+import java.util.BitSet;
+import org.jspecify.annotations.NullMarked;
+
+/** The policy {@code retries}. The exchange decides whether a request can be sent again at all. Immutable. */
+@NullMarked
+public final class Retries {
+
+    private final int count;
+    private final BitSet statuses = new BitSet();
+    private final PolicyCounter retried;
+    private final PolicyCounter exhausted;
+
+    public Retries(RetriesConfig config, PolicyScope scope) {
+        this.count = config.count();
+        config.statuses().forEach(statuses::set);
+        this.retried = scope.counter("retries", "retried");
+        this.exhausted = scope.counter("retries", "exhausted");
+    }
+
+    public int count() {
+        return count;
+    }
+
+    public boolean covers(int status) {
+        return statuses.get(status);
+    }
+
+    /** Counts a retry, or one that the count or the pool's retry budget did not allow. */
+    public void record(Request request, boolean allowed) {
+        request.record(allowed ? retried : exhausted);
+    }
+}

@@ -1,0 +1,124 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.stats.tally.Tally;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that happens to the requests of one route, with the policies of its listener merged in. Immutable.
+ *
+ * <p>The phases are fixed: the request filters in order, the action, then the response filters in order.
+ */
+@NullMarked
+public final class RoutePlan {
+
+    private final String label;
+    private final Tally tally;
+    private final RequestFilter[] requestFilters;
+    private final int rateLimitsEnd;
+    private final @Nullable ProxyAction proxyAction;
+    private final Forwarding forwarding;
+    private final ResponseFilter[] responseFilters;
+    private final boolean needsRecord;
+
+    /** A plan without policies on the way to the backend. */
+    public RoutePlan(
+            String label,
+            Tally tally,
+            List<RequestFilter> requestFilters,
+            @Nullable Action action,
+            List<ResponseFilter> responseFilters) {
+        this(label, tally, requestFilters, 0, action, Forwarding.PLAIN, responseFilters);
+    }
+
+    /**
+     * A plan without an action serves the requests that match no route.
+     *
+     * @param rateLimitsEnd the index in {@code requestFilters} at which the rate limits of other routes would apply
+     */
+    public RoutePlan(
+            String label,
+            Tally tally,
+            List<RequestFilter> requestFilters,
+            int rateLimitsEnd,
+            @Nullable Action action,
+            Forwarding forwarding,
+            List<ResponseFilter> responseFilters) {
+        List<RequestFilter> steps = new ArrayList<>(requestFilters);
+        if (action instanceof LocalAction local) {
+            steps.add(local);
+        }
+        this.label = label;
+        this.tally = tally;
+        this.requestFilters = steps.toArray(RequestFilter[]::new);
+        this.rateLimitsEnd = rateLimitsEnd;
+        this.proxyAction = action instanceof ProxyAction proxy ? proxy : null;
+        this.responseFilters = responseFilters.toArray(ResponseFilter[]::new);
+        this.forwarding = forwarding;
+        this.needsRecord = steps.stream().anyMatch(RequestFilter::needsRecord)
+                || forwarding.edits().stream().anyMatch(HeaderEdits::needsRecord)
+                || responseFilters.stream().anyMatch(ResponseFilter::needsRecord);
+    }
+
+    /** A plan for one request that also counts against the rate limits of {@code others}, each limit once. */
+    public RoutePlan withRateLimitsOf(List<RoutePlan> others) {
+        List<RequestFilter> filters = new ArrayList<>(List.of(requestFilters));
+        int end = rateLimitsEnd;
+        for (RoutePlan other : others) {
+            for (RequestFilter filter : other.requestFilters) {
+                if (filter.limitsRate() && !filters.contains(filter)) {
+                    filters.add(end++, filter);
+                }
+            }
+        }
+        // A local action is among the filters already.
+        return new RoutePlan(label, tally, filters, end, proxyAction, forwarding, List.of(responseFilters));
+    }
+
+    /** Whether its requests need a log record even without an access log. */
+    public boolean needsRecord() {
+        return needsRecord;
+    }
+
+    public Forwarding forwarding() {
+        return forwarding;
+    }
+
+    /** The route's name in logs and metrics. */
+    public String label() {
+        return label;
+    }
+
+    public Tally tally() {
+        return tally;
+    }
+
+    /** Runs the request filters that have not run yet, and a local action, until one does not continue. */
+    public Decision filter(Request request) {
+        while (request.nextFilter < requestFilters.length) {
+            Decision decision = requestFilters[request.nextFilter++].apply(request);
+            if (decision != Decision.CONTINUE) {
+                return decision;
+            }
+        }
+        return Decision.CONTINUE;
+    }
+
+    /** The pool for a request that passed all filters; null if the route has none. */
+    public @Nullable Pool pool(Request request) {
+        return proxyAction == null ? null : proxyAction.pool(request);
+    }
+
+    public boolean filtersResponses() {
+        return responseFilters.length > 0;
+    }
+
+    public void filter(Request request, Response response) {
+        for (ResponseFilter filter : responseFilters) {
+            filter.apply(request, response);
+        }
+    }
+}

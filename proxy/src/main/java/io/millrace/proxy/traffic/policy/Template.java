@@ -1,0 +1,170 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.LogField;
+import io.millrace.proxy.config.LogPart;
+import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@link ValueTemplate} that is ready to be filled in without allocation. Immutable.
+ *
+ * <p>Variables show the request as it was before rewrites and header edits. A missing value is empty.
+ */
+@NullMarked
+final class Template {
+
+    private static final HeaderName REQUEST_ID = HeaderName.of("X-Request-Id");
+    private static final HeaderName TRACEPARENT = HeaderName.of("traceparent");
+
+    /** What the head and the client hold; all other variables come from the request's log record. */
+    private static final Set<LogField> WITHOUT_RECORD = EnumSet.of(
+            LogField.CLIENT,
+            LogField.REAL_CLIENT,
+            LogField.LISTENER,
+            LogField.METHOD,
+            LogField.HOST,
+            LogField.PATH,
+            LogField.TARGET);
+
+    private interface Part {
+        void write(Request request, TextBuffer out);
+    }
+
+    private final Part[] parts;
+
+    private Template(Part[] parts) {
+        this.parts = parts;
+    }
+
+    /** A template whose variables are all escaped in one way. */
+    static Template of(ValueTemplate template, String listener, Escaping escaping) {
+        return new Template(template.parts().stream()
+                .map(part -> part(part, listener, escaping))
+                .toArray(Part[]::new));
+    }
+
+    /** A template for a URL, whose variables are escaped for the part of the URL that they are in. */
+    static Template ofUrl(ValueTemplate template, String listener) {
+        List<Part> parts = new ArrayList<>();
+        boolean inQuery = false;
+        for (LogPart part : template.parts()) {
+            inQuery |= part instanceof LogPart.Literal literal && literal.text().contains("?");
+            boolean urlText = part instanceof LogPart.Known known
+                    && Set.of(LogField.PATH, LogField.TARGET).contains(known.field());
+            parts.add(part(
+                    part, listener, inQuery ? Escaping.QUERY_VALUE : urlText ? Escaping.URL : Escaping.PATH_VALUE));
+        }
+        return new Template(parts.toArray(Part[]::new));
+    }
+
+    /** Whether requests need a log record for this template, even if the listener has no access log. */
+    static boolean needsRecord(ValueTemplate template) {
+        return template.parts().stream()
+                .anyMatch(part -> part instanceof LogPart.Known known && !WITHOUT_RECORD.contains(known.field()));
+    }
+
+    /** Fills in the template. The result is valid until the worker's buffer is used again. */
+    TextBuffer render(Request request) {
+        TextBuffer out = TextBuffer.of(request.worker());
+        for (Part part : parts) {
+            part.write(request, out);
+        }
+        return out;
+    }
+
+    private static Part part(LogPart part, String listener, Escaping escaping) {
+        if (part instanceof LogPart.Literal literal) {
+            return literal(literal.text());
+        }
+        if (part instanceof LogPart.RequestField header) {
+            HeaderName name = HeaderName.of(header.name());
+            return (request, out) -> writeHeader(name, request, escaping, out);
+        }
+        LogField field = ((LogPart.Known) part).field();
+        return switch (field) {
+            case LISTENER -> literal(listener);
+            case CLIENT -> (request, out) -> writeAddress(request.client(), out);
+            case REAL_CLIENT -> (request, out) -> writeAddress(request.realClient(), out);
+            case METHOD, HOST, PATH, TARGET -> (request, out) -> writeText(field, request, escaping, out);
+            case REQUEST ->
+                (request, out) -> {
+                    writeText(LogField.METHOD, request, escaping, out);
+                    out.add(' ');
+                    writeText(LogField.TARGET, request, escaping, out);
+                    out.add(' ');
+                    writeRecorded(LogField.PROTOCOL, request, escaping, out);
+                };
+            case REQUEST_ID, TRACEPARENT ->
+                (request, out) -> {
+                    if (!writeRecorded(field, request, escaping, out)) {
+                        writeHeader(field == LogField.REQUEST_ID ? REQUEST_ID : TRACEPARENT, request, escaping, out);
+                    }
+                };
+            default -> (request, out) -> writeRecorded(field, request, escaping, out);
+        };
+    }
+
+    private static Part literal(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return (request, out) -> out.add(bytes, 0, bytes.length);
+    }
+
+    private static void writeAddress(Client client, TextBuffer out) {
+        out.add(client.addressText(), 0, client.addressText().length);
+    }
+
+    private static void writeHeader(HeaderName name, Request request, Escaping escaping, TextBuffer out) {
+        int field = request.findUnedited(name);
+        if (field >= 0) {
+            RequestHead head = request.head();
+            escaping.write(head.bytes(), head.valueStart(field), head.valueEnd(field), out);
+        }
+    }
+
+    /** A path always starts with a slash, so that it cannot become part of a host that stands before it. */
+    private static void writeText(LogField field, Request request, Escaping escaping, TextBuffer out) {
+        if (!request.hasHead()) {
+            return;
+        }
+        RequestHead head = request.head();
+        if (field == LogField.METHOD) {
+            escaping.write(head.bytes(), head.methodStart(), head.methodEnd(), out);
+        } else if (field == LogField.HOST && head.hostEnd() > head.hostStart()) {
+            escaping.write(head.bytes(), head.hostStart(), head.hostEnd(), out);
+        } else if (field == LogField.HOST) {
+            // HTTP/1.0 may have no Host; the address that the client connected to stands in.
+            String address = IpLiteral.textWithPort(request.client().localAddress());
+            out.add(address.substring(0, address.lastIndexOf(':')));
+        } else {
+            if (head.hasPath()) {
+                escaping.write(head.bytes(), head.pathStart(), head.pathEnd(), out);
+            } else {
+                out.add('/');
+            }
+            if (field == LogField.TARGET) {
+                escaping.write(head.bytes(), head.pathEnd(), head.targetEnd(), out);
+            }
+        }
+    }
+
+    /** Returns whether there was a value. */
+    private static boolean writeRecorded(LogField field, Request request, Escaping escaping, TextBuffer out) {
+        AccessRecord record = request.logRecord();
+        if (record == null) {
+            return false;
+        }
+        int length = out.variables().write(field, record, request.worker().nowNanos());
+        escaping.write(out.variables().bytes(), 0, length, out);
+        return length > 0;
+    }
+}

@@ -1,0 +1,156 @@
+package io.millrace.proxy.traffic.route;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds requests that could get around a guarded route because a backend reads their host or path differently.
+ *
+ * <p>Immutable. A request with a regular host and a plain path costs one more pass over both and no allocation.
+ */
+@NullMarked
+final class Ambiguity<T> {
+    private final OtherReadings<T> refused = new OtherReadings<>(true, List.of());
+
+    /** The routes with IPv6 hosts in one spelling. */
+    private final Hosts<T> withoutAliases;
+
+    /** The same, and the guarded ones also under each reading of their own path. */
+    private final Hosts<T> withAliases;
+
+    private final boolean hasHosts;
+    private final boolean hasAliases;
+
+    Ambiguity(List<Route<T>> routes) {
+        List<Route<T>> all = new ArrayList<>();
+        routes.forEach(route -> all.add(respelled(route, route.path())));
+        this.withoutAliases = new Hosts<>(all);
+        // Of two equal aliases the first counts.
+        routes.stream()
+                .filter(Route::guarded)
+                .sorted(Comparator.comparingInt(route -> -route.checks().size()))
+                .forEach(route -> all.addAll(aliases(route)));
+        this.hasHosts = routes.stream().anyMatch(route -> route.host() != null);
+        this.hasAliases = all.size() > routes.size();
+        this.withAliases = hasAliases ? new Hosts<>(all) : withoutAliases;
+    }
+
+    /** With these, {@code /a@b} does not get around the route {@code /a%40b}. */
+    private static <T> List<Route<T>> aliases(Route<T> route) {
+        if (route.path() == null) {
+            return List.of();
+        }
+        String exact = route.path().startsWith("=") ? "=" : "";
+        return PathReadings.of(route.path().substring(exact.length())).stream()
+                .skip(1)
+                .filter(path -> Paths.isPattern(path) && !path.equals("/"))
+                .map(path -> respelled(route, exact + path))
+                .toList();
+    }
+
+    private static <T> Route<T> respelled(Route<T> route, @Nullable String path) {
+        String host =
+                route.host() != null && route.host().startsWith("[") ? HostSpelling.ipv6(route.host()) : route.host();
+        return new Route<>(
+                host, path, route.pathRegex(), route.condition(), route.guarded(), route.checks(), route.target());
+    }
+
+    /** False if {@link #of} is certainly null. */
+    boolean mayApplyTo(RequestHead request) {
+        return hasAliases
+                || !PathReadings.isPlain(request.bytes(), request.pathStart(), request.pathEnd())
+                || hasIrregularHost(request);
+    }
+
+    /**
+     * Null if no reading leads to or from a guarded route.
+     *
+     * @param chosen the route that the request matches as it is written
+     */
+    @Nullable
+    OtherReadings<T> of(RequestHead request, @Nullable Route<T> chosen) {
+        if (hasIrregularHost(request) && request.bytes()[request.hostStart()] != '[') {
+            return refused;
+        }
+        HostRoutes<T> routes = routesOfHost(withAliases, request);
+        if (routes == null || !routes.anyGuarded()) {
+            return null;
+        }
+        int start = request.pathStart();
+        int length = request.pathEnd() - start;
+        String path = length == 0 ? "/" : new String(request.bytes(), start, length, ISO_8859_1);
+        List<String> readings = path.startsWith("/") ? PathReadings.of(path) : List.of(path);
+        if (readings.isEmpty()) {
+            return refused;
+        }
+        List<@Nullable Route<T>> others = conflicts(routes, readings, request, chosen);
+        if (others.isEmpty()) {
+            return null;
+        }
+        // An alias must not hide the checks of the route that really has its path.
+        HostRoutes<T> real = hasAliases ? routesOfHost(withoutAliases, request) : null;
+        if (real != null) {
+            conflicts(real, readings, request, chosen).stream()
+                    .filter(Objects::nonNull)
+                    .forEach(others::add);
+        }
+        Set<T> targets = new LinkedHashSet<>();
+        for (Route<T> other : others) {
+            // A path without a route is denied too, with 404.
+            if (chosen == null || other == null || !chosen.checks().containsAll(other.checks())) {
+                return refused;
+            }
+            targets.add(other.target());
+        }
+        return new OtherReadings<>(false, List.copyOf(targets));
+    }
+
+    private @Nullable HostRoutes<T> routesOfHost(Hosts<T> hosts, RequestHead request) {
+        if (!hasIrregularHost(request)) {
+            return hosts.find(request.bytes(), request.hostStart(), request.hostEnd());
+        }
+        byte[] host = HostSpelling.ipv6(request.bytes(), request.hostStart(), request.hostEnd());
+        return hosts.find(host, 0, host.length);
+    }
+
+    /** The routes of the readings that conflict with the chosen one; null for a reading without a route. */
+    private List<@Nullable Route<T>> conflicts(
+            HostRoutes<T> routes, List<String> readings, RequestHead request, @Nullable Route<T> chosen) {
+        List<@Nullable Route<T>> found = new ArrayList<>();
+        for (String reading : readings) {
+            String decoded = PathReadings.decodeUnreserved(reading);
+            Route<T> other = match(routes, decoded, request);
+            if (conflict(chosen, other)) {
+                found.add(other);
+            }
+            // RFC 3986 makes /%61 and /a the same path. The undecoded one counts only if it is the guarded one.
+            Route<T> undecoded = decoded.equals(reading) ? null : match(routes, reading, request);
+            if (undecoded != null && undecoded.guarded() && conflict(chosen, undecoded)) {
+                found.add(undecoded);
+            }
+        }
+        return found;
+    }
+
+    private boolean hasIrregularHost(RequestHead request) {
+        return hasHosts && !HostSpelling.isRegular(request.bytes(), request.hostStart(), request.hostEnd());
+    }
+
+    private @Nullable Route<T> match(HostRoutes<T> routes, String path, RequestHead request) {
+        return routes.match(path.getBytes(ISO_8859_1), 0, path.length(), request);
+    }
+
+    private boolean conflict(@Nullable Route<T> one, @Nullable Route<T> other) {
+        boolean guarded = (one != null && one.guarded()) || (other != null && other.guarded());
+        return guarded && (one == null || other == null || !one.target().equals(other.target()));
+    }
+}

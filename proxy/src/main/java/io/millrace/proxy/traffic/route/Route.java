@@ -1,0 +1,46 @@
+package io.millrace.proxy.traffic.route;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.re2j.Pattern;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * One way to a target: requests for {@code host} and {@code path} go to {@code target}.
+ *
+ * @param host {@code null} for any; {@code api.example.com} for that one; {@code *.example.com} for every name below
+ *     example.com but not for it; {@code [::1]} for an IPv6 literal. Without a port; ASCII, in any case.
+ * @param path {@code null} for any, also for none; {@code /v1} or {@code /v1/} for /v1, /v1/ and everything below, but not
+ *     for /v1x; {@code =/v1} for exactly that one
+ * @param pathRegex searched for in the path, instead of {@code path}; {@code null} for none
+ * @param condition what else the request must meet; {@code null} for nothing
+ * @param guarded whether the route is protected, so that no other spelling of a path may lead around it
+ * @param checks what can deny a request on this route. Equal ones deny the same requests
+ * @param target what a match answers, not {@code null}
+ */
+public record Route<T>(
+        String host,
+        String path,
+        Pattern pathRegex,
+        Predicate<RequestHead> condition,
+        boolean guarded,
+        Set<?> checks,
+        T target) {
+
+    public Route(String host, String path, T target) {
+        this(host, path, null, null, false, Set.of(), target);
+    }
+
+    public Route {
+        requireNonNull(target, "target");
+        if (host != null && !Hosts.isPattern(host)) {
+            throw new IllegalArgumentException(
+                    "host: \"" + host + "\" (expected: a host name without port, or *. before one)");
+        }
+        if (path != null && !Paths.isPattern(path)) {
+            throw new IllegalArgumentException("path: \"" + path + "\" (expected: /prefix or =/exact)");
+        }
+    }
+}

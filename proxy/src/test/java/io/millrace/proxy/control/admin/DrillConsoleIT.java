@@ -1,0 +1,240 @@
+package io.millrace.proxy.control.admin;
+
+import static io.millrace.proxy.testing.GtmSetup.EAST;
+import static io.millrace.proxy.testing.GtmSetup.WEST;
+import static io.millrace.proxy.testing.GtmSetup.WWW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.lab.Browser;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.Background;
+import io.millrace.proxy.testing.GtmSetup;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drills, capacity and links in the console, in a real browser. */
+@Tag("lab")
+class DrillConsoleIT {
+
+    private static final Path PICTURES = Path.of("target", "console");
+    private static final String TOKEN = "0123456789abcdef".repeat(2);
+
+    private static Browser browser;
+
+    @TempDir
+    private Path directory;
+
+    private final Background traffic = new Background();
+    private RecordingBackend primary;
+    private RecordingBackend backup;
+    private AdminNode node;
+
+    @BeforeAll
+    static void openBrowser() throws IOException {
+        browser = Browser.start();
+    }
+
+    @AfterAll
+    static void closeBrowser() throws IOException {
+        browser.close();
+    }
+
+    @BeforeEach
+    void startBackends() throws IOException {
+        primary = RecordingBackend.start(BackendScript.ok("a"));
+        backup = RecordingBackend.start(BackendScript.ok("b"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        browser.open("about:blank");
+        traffic.close();
+        node.close();
+        primary.close();
+        backup.close();
+    }
+
+    /** Each argument holds further keys of its section. */
+    private String config(String admin, String zoneA, String zoneB) {
+        return """
+                admin: { bind: "127.0.0.1:0" %s }
+                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: shop } ]
+                pools:
+                  - name: shop
+                    health-check: { type: tcp, interval: 200ms, timeout: 5s, rise: 1 }
+                    failover: { hold-down: 200ms, ramp-step: 100%%, slow-start: 0s }
+                    zones:
+                      - { name: zone-a, endpoints: [ "%s" ] %s }
+                      - { name: zone-b, role: backup, endpoints: [ "%s" ] %s }
+                """.formatted(admin, primary.address(), zoneA, backup.address(), zoneB);
+    }
+
+    private void open(String config) throws Exception {
+        node = AdminNode.start(directory, config);
+        InetSocketAddress web = node.node().addresses("web").get(0);
+        var unused = traffic.start(() -> {
+            try (RawClient client = RawClient.connect(web)) {
+                while (!Thread.currentThread().isInterrupted()) {
+                    client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+                }
+            }
+            return null;
+        });
+        browser.look(1440, 900, "light");
+        browser.open("http://127.0.0.1:" + node.admin().address().getPort() + "/");
+    }
+
+    @Test
+    void previewsStartsWatchesAndStopsADrillAndOpensItsReportWithAToken() throws Exception {
+        Path tokens = Files.writeString(directory.resolve("tokens"), "alice " + TOKEN + "\n");
+        Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
+        open(config(", token-file: tokens", "", "") + GtmSetup.twoRegions());
+        browser.await("document.activeElement.id === 'token'");
+        browser.press(TOKEN + Browser.ENTER);
+        awaitText(".channel", "zone-a 100");
+        browser.await("['#drill', '#capacity', '#links'].every(id => document.querySelector(id).hidden)");
+
+        click("button", "New drill");
+        click("dialog[open] button", "Preview");
+        awaitText("dialog[open] .error", "Choose at least one target");
+        click("dialog[open] label", "zone zone-a");
+        click("dialog[open] label", "address pool east");
+        browser.await("document.querySelector('dialog[open] .main').disabled");
+        click("dialog[open] button", "Preview");
+        browser.await("/zone-a .fails.100.%0.%.*zone-b0.%100.%.*west0.%100.%/.test(" + text(".preview") + ")");
+        assertThat(GtmSetup.client(node.node()).resolve(WWW)).containsExactly(EAST);
+        inspect("drill-preview");
+
+        type("why", "<img src=x>");
+        click("dialog[open] button", "Start drill");
+        awaitText("#drill", "Drill console-drill fails zone zone-a and address pool east");
+        awaitText("#drill", "Started by alice: <img src=x>");
+        browser.await("/requests[1-9].*failed0/.test(" + text("#drill dl") + ")");
+        awaitText(".channel", "zone-b 100");
+        awaitText(".endpoint .words", "failed by the drill");
+        awaitText(".event .tag:not(:empty)", "drill console-drill");
+        GtmSetup.client(node.node()).await(WWW, WEST);
+        inspect("drill-running");
+
+        click("button", "Stop drill");
+        browser.await("document.activeElement.id === 'stop-reason'");
+        browser.press("seen enough" + Browser.ENTER);
+        browser.await("document.querySelector('#drill').hidden");
+        awaitText(".channel", "zone-a 100");
+        GtmSetup.client(node.node()).await(WWW, EAST);
+        browser.await("/console-drill (passed|failed|inconclusive)/.test(" + text(".report") + ")");
+
+        browser.run("document.querySelector('.report button').focus()");
+        browser.press(Browser.ENTER);
+        browser.showOtherTab();
+        try {
+            browser.await("document.querySelector('svg') && document.body.textContent.includes('seen enough')");
+            assertThat(browser.run("return document.styleSheets.length").asInt())
+                    .as("the content security policy allows the report's style")
+                    .isOne();
+            browser.photograph(PICTURES.resolve("drill-report.png"));
+        } finally {
+            browser.closeTab();
+        }
+    }
+
+    @Test
+    void showsMissingCapacityAndRefusesAPastedPlanUnlessForced() throws Exception {
+        open(config("", ", capacity: 5000/s", ", capacity: 1/s"));
+        awaitText("#findings", "Capacity is short");
+        browser.await("/Without zone zone-a.*full.*overloaded/.test(" + text("#capacity") + ")");
+
+        click("button", "New drill");
+        click("dialog[open] label", "Plan as YAML");
+        type("text", "name: evacuate\nfail: [ { zone: zone-x } ]\nduration: 1m");
+        click("dialog[open] button", "Preview");
+        browser.await("/plan:2:[0-9]+: .*zone-x/.test(" + text("dialog[open] .error") + ")");
+        type("text", "name: evacuate\nfail: [ { zone: zone-a } ]\nduration: 1m");
+        click("dialog[open] button", "Preview");
+        browser.await("/Refused.*zone-b.*[0-9]/.test(" + text(".preview .finding") + ")");
+        click("dialog[open] button", "Start drill");
+        awaitText("dialog[open] .error", "overloaded");
+        assertThat(node.json("/status").has("drill")).isFalse();
+        inspect("drill-refused");
+
+        click("dialog[open] label", "Force");
+        click("dialog[open] label", "Hold");
+        click("dialog[open] button", "Start drill");
+        browser.await("/Hold evacuate.*does not expire. Forced by/.test(" + text("#drill") + ")");
+        browser.photograph(PICTURES.resolve("drill-hold.png"));
+        node.change("/drills/stop", "{}");
+        awaitText(".channel", "zone-a 100");
+
+        click(".zone button", "Drain");
+        browser.await("document.activeElement.id === 'reason'");
+        browser.press("new switch" + Browser.ENTER);
+        awaitText("dialog[open]", "The change is in effect, with a warning");
+    }
+
+    @Test
+    void showsLinksWithTheirLoadAndDrainsOne() throws Exception {
+        open(config("", ", via: { primary: [ line-1, line-2 ] }", "") + """
+                links:
+                  - { name: line-1, source: [ 127.0.0.11 ], bandwidth: 1Gbit }
+                  - { name: line-2, source: [ 127.0.0.12 ], bandwidth: 8kbit }
+                """);
+        browser.await("/line-1[1-9].* sent.* of 1.Gbit.*primary, up/.test(" + text("#links .member") + ")");
+        awaitText("#findings", "Losing link line-1 would overload the other links");
+        inspect("links");
+
+        click("#links .member:last-child button", "Drain");
+        browser.await("document.activeElement.id === 'reason'");
+        browser.press("new fibre" + Browser.ENTER);
+        awaitText("#findings", "Link line-2 is drained");
+        awaitText("#links .member:last-child", "Restore");
+    }
+
+    /** Checks the page in a narrow and a wide window, and keeps a picture of each. */
+    private static void inspect(String name) throws IOException {
+        browser.look(360, 800, "dark");
+        browser.await("[document.documentElement, ...document.querySelectorAll('dialog[open]')]"
+                + ".every(box => box.scrollWidth <= box.clientWidth)");
+        browser.photograph(PICTURES.resolve(name + "-narrow.png"));
+        browser.look(1440, 900, "light");
+        browser.photograph(PICTURES.resolve(name + ".png"));
+        assertThat(ConsoleIT.barriers(browser)).as(name).isEmpty();
+    }
+
+    private static String text(String selector) {
+        return "document.querySelector('" + selector + "')?.textContent";
+    }
+
+    private static void awaitText(String selector, String text) {
+        browser.await(text(selector) + ".includes('" + text + "')");
+    }
+
+    /** Clicks the first visible, enabled element whose text starts with {@code label}. */
+    private static void click(String selector, String label) {
+        String element = "[...document.querySelectorAll('" + selector + "')].find(each => each.checkVisibility()"
+                + " && !each.disabled && each.textContent.startsWith('" + label + "'))";
+        browser.await(element);
+        browser.run(element + ".click()");
+    }
+
+    /** Replaces the content of a field of the open dialog. */
+    private static void type(String field, String text) {
+        browser.run("const field = document.querySelector('dialog[open] [name=" + field + "]');"
+                + " field.focus(); field.select()");
+        browser.press(text.replace("\n", Browser.ENTER));
+    }
+}

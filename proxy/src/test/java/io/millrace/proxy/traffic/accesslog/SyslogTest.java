@@ -1,0 +1,142 @@
+package io.millrace.proxy.traffic.accesslog;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SyslogTest {
+    private static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochMilli(Records.END_MILLIS));
+    private static final String HEADER = "<134>1 2026-11-23T15:04:05.123Z lb-1 millrace "
+            + ProcessHandle.current().pid() + " access - ";
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    private static Syslog syslog(int port, boolean tcp) {
+        return new Syslog(LOOPBACK.getHostAddress(), port, tcp, "lb-1", CLOCK);
+    }
+
+    private static ByteBuffer lines(String lines) {
+        return ByteBuffer.wrap(lines.getBytes(US_ASCII));
+    }
+
+    private static String received(DatagramSocket server) throws IOException {
+        DatagramPacket packet = new DatagramPacket(new byte[65_536], 65_536);
+        server.setSoTimeout(10_000);
+        server.receive(packet);
+        return new String(packet.getData(), 0, packet.getLength(), US_ASCII);
+    }
+
+    private static String counted(Socket accepted) throws IOException {
+        DataInputStream in = new DataInputStream(accepted.getInputStream());
+        int length = 0;
+        for (int octet = in.read(); octet != ' '; octet = in.read()) {
+            assertThat(octet).isBetween((int) '0', (int) '9');
+            length = 10 * length + octet - '0';
+        }
+        return new String(in.readNBytes(length), US_ASCII);
+    }
+
+    @Test
+    void overUdpEachLineIsADatagram() throws IOException {
+        try (DatagramSocket server = new DatagramSocket(0, LOOPBACK)) {
+            Syslog log = syslog(server.getLocalPort(), false);
+            assertThat(log.ready(0)).isTrue();
+            log.write(lines("one\ntw"));
+            log.write(lines("o\n" + "x".repeat(10_000) + "\n"));
+            assertThat(received(server)).isEqualTo(HEADER + "one");
+            assertThat(received(server)).isEqualTo(HEADER + "two");
+            assertThat(received(server)).hasSize(Syslog.MAX_DATAGRAM_BYTES);
+            log.close();
+        }
+    }
+
+    @Test
+    void overTcpEachLineComesWithItsLength() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
+            Syslog log = syslog(server.getLocalPort(), true);
+            assertThat(log.ready(0)).isTrue();
+            try (Socket accepted = server.accept()) {
+                accepted.setSoTimeout(10_000);
+                log.write(lines("one\ntwo\n"));
+                assertThat(counted(accepted)).isEqualTo(HEADER + "one");
+                assertThat(counted(accepted)).isEqualTo(HEADER + "two");
+                log.close();
+                assertThat(accepted.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    void aServerThatIsNotThereIsTriedAgainAfterAWhile() throws IOException {
+        InetSocketAddress address;
+        try (ServerSocket reserved = new ServerSocket(0, 5, LOOPBACK)) {
+            address = (InetSocketAddress) reserved.getLocalSocketAddress();
+        }
+        Syslog log = syslog(address.getPort(), true);
+        assertThatThrownBy(() -> log.ready(0)).isInstanceOf(ConnectException.class);
+        try (ServerSocket server = new ServerSocket()) {
+            server.setReuseAddress(true);
+            server.bind(address);
+            assertThat(log.ready(1_999_999_999L)).isFalse();
+            assertThat(log.ready(2_000_000_000L)).isTrue();
+            log.close();
+        }
+    }
+
+    /** The kernel lets nobody connect to the address of all who has not asked for that. */
+    @Test
+    void aServerThatCannotBeReachedOverUdpCostsNoDescriptors() throws IOException {
+        Syslog log = new Syslog("255.255.255.255", 514, false, "lb-1", CLOCK);
+        long before = descriptors();
+        for (long attempt = 0; attempt < 200; attempt++) {
+            long nowNanos = attempt * 2_000_000_000L;
+            assertThatThrownBy(() -> log.ready(nowNanos)).isInstanceOf(IOException.class);
+        }
+        assertThat(descriptors() - before).isLessThan(100);
+    }
+
+    private static long descriptors() throws IOException {
+        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+            return open.count();
+        }
+    }
+
+    @Test
+    void aConnectionThatBreaksIsReplaced() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
+            Syslog log = syslog(server.getLocalPort(), true);
+            assertThat(log.ready(0)).isTrue();
+            Socket first = server.accept();
+            first.setSoLinger(true, 0);
+            first.close();
+            ByteBuffer lines = lines("lost\n".repeat(10_000) + "kept\n");
+            assertThatThrownBy(() -> log.write(lines)).isInstanceOf(LineLostException.class);
+            assertThat(lines.position() % 5).isZero();
+            assertThat(lines.position()).isPositive().isLessThan(lines.limit());
+            lines.position(lines.limit() - 5);
+            assertThat(log.ready(1)).isTrue();
+            try (Socket second = server.accept()) {
+                second.setSoTimeout(10_000);
+                log.write(lines);
+                assertThat(counted(second)).isEqualTo(HEADER + "kept");
+            }
+            log.close();
+        }
+    }
+}
