@@ -1,0 +1,12 @@
+package io.millrace.proxy.config;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * An entry in the list of features: a {@code Feature} or a {@code PolicyType}.
+ *
+ * <p>An extension has no state. The core sections ask for its keys while their classes are initialized, so its
+ * constructor and static fields must not use those sections.
+ */
+@NullMarked
+public interface Extension {}
