@@ -1,4 +1,4 @@
-# A non-root image that works with a read-only root file system. Run "mvn package" first; see docs/INSTALL.md.
+# A non-root image that works with a read-only root file system. Run "mvn package" first; see docs/start/INSTALL.md.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Draws a flame graph, a page for the browser, from what docs/PROFILING.md records.
+# Draws a flame graph, a page for the browser, from what docs/internals/PROFILING.md records.
 #
 #   bench/flame.sh RECORDING.jfr FLAMES.html                    processor time, from the JVM's flight recorder
 #   bench/flame.sh --alloc --total RECORDING.jfr FLAMES.html    allocated bytes

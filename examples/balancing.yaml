@@ -1,4 +1,4 @@
-# Load balancing algorithms; see docs/BALANCING.md. The default for HTTP is least-request.
+# Load balancing algorithms; see docs/traffic/BALANCING.md. The default for HTTP is least-request.
 listeners:
   - name: web
     bind: 0.0.0.0:8080

@@ -1,5 +1,5 @@
 # mTLS: only clients with a certificate from our own CA can connect. Backends get the client's identity in headers
-# that clients cannot forge (docs/TLS.md). A second listener terminates TLS for a database.
+# that clients cannot forge (docs/traffic/TLS.md). A second listener terminates TLS for a database.
 listeners:
   - name: partners
     bind: 0.0.0.0:8443

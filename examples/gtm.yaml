@@ -1,4 +1,4 @@
-# DNS failover between two regions. docs/GTM.md explains each step.
+# DNS failover between two regions. docs/recovery/GTM.md explains each step.
 #
 #   millrace run examples/gtm.yaml
 #   dig @127.0.0.1 -p 5300 +short www.gtm.example.com

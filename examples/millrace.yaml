@@ -52,4 +52,4 @@ pools:
         endpoints: [ 10.0.1.3:5432 ]
 
 # Endpoints can be host names (api.example.com:8080), which are resolved again when their TTL expires. To be notified
-# when a zone fails, add alarms. docs/CONFIGURATION.md lists all keys.
+# when a zone fails, add alarms. docs/reference/CONFIGURATION.md lists all keys.

@@ -1,4 +1,4 @@
-# What somebody should look at. docs/METRICS.md has the meaning of each meter.
+# What somebody should look at. docs/reference/METRICS.md has the meaning of each meter.
 groups:
   - name: millrace
     rules:

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands of docs/PROFILING.md, copied out of it and run on a Millrace under load: on this Java, with shorter sleeps and
+ * The commands of docs/internals/PROFILING.md, copied out of it and run on a Millrace under load: on this Java, with shorter sleeps and
  * files of their own, and otherwise as printed.
  */
 @Tag("benchmarks")
@@ -77,7 +77,7 @@ class ProfilingRecipeIT {
     }
 
     private static String page() throws IOException {
-        return Files.readString(HOME.resolve("docs/PROFILING.md"));
+        return Files.readString(HOME.resolve("docs/internals/PROFILING.md"));
     }
 
     @AfterEach

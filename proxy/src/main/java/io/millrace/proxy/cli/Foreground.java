@@ -89,7 +89,7 @@ final class Foreground {
         }
     }
 
-    /** Why: so that the first clients do not wait for what the JVM does the first time. docs/decisions/0014-quick-start.md */
+    /** Why: so that the first clients do not wait for what the JVM does the first time. docs/internals/decisions/0014-quick-start.md */
     private static void rehearse(Config config) {
         int exchanges = Integer.getInteger("millrace.rehearsal.exchanges", EXCHANGES);
         if (exchanges <= 0 || config.listeners().isEmpty()) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The step by which a process with an admin listener or a cluster puts the JVM's compilers and any admin listener behind its traffic.
  * Questions and peers give the compilers work for minutes. Off unless {@code node.prioritize-traffic} is set.
  *
- * <p>Threading: the one that runs the node. Why: docs/decisions/0027-traffic-comes-first.md
+ * <p>Threading: the one that runs the node. Why: docs/internals/decisions/0027-traffic-comes-first.md
  */
 final class TrafficFirst {
     private static final Logger LOG = LoggerFactory.getLogger(TrafficFirst.class);

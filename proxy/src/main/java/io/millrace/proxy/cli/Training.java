@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A run that shows the JVM what a start and the first second of traffic need, for its archive of classes. {@code bin/millrace}
- * starts it, with the options that make the JVM write one; docs/decisions/0014-quick-start.md says more.
+ * starts it, with the options that make the JVM write one; docs/internals/decisions/0014-quick-start.md says more.
  *
  * <p>Nothing else is shown, such as a look at the admin listener: Java 25 loads all that is in its archive at each start.
  */

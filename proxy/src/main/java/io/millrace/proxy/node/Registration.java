@@ -20,7 +20,7 @@ import java.util.function.ToDoubleFunction;
 /**
  * The meters of one counted thing, while they are registered.
  *
- * <p>What a meter means is one sentence without a full stop: a scrape shows it, and docs/METRICS.md.
+ * <p>What a meter means is one sentence without a full stop: a scrape shows it, and docs/reference/METRICS.md.
  */
 final class Registration {
 

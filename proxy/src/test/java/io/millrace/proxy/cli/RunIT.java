@@ -152,7 +152,7 @@ final class RunIT {
             serveOne(millrace);
             Await.until("a line", () -> log.toFile().length() > 0);
             Files.move(log, moved);
-            Matcher recipe = PKILL.matcher(Files.readString(Path.of("..", "docs", "ACCESS-LOG.md")));
+            Matcher recipe = PKILL.matcher(Files.readString(Path.of("..", "docs", "operate", "ACCESS-LOG.md")));
             assertThat(recipe.find()).isTrue();
             assertThat(millrace.commandLine()).containsPattern(recipe.group("process"));
             millrace.signal(recipe.group("signal"));

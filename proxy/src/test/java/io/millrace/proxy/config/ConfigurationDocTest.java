@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/CONFIGURATION.md} says what the program does. */
+/** {@code docs/reference/CONFIGURATION.md} says what the program does. */
 final class ConfigurationDocTest {
     private static final Pattern EXAMPLES = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
@@ -19,7 +19,7 @@ final class ConfigurationDocTest {
 
     @BeforeEach
     void read() throws IOException {
-        doc = Files.readString(Path.of("..", "docs", "CONFIGURATION.md"));
+        doc = Files.readString(Path.of("..", "docs", "reference", "CONFIGURATION.md"));
     }
 
     @Test

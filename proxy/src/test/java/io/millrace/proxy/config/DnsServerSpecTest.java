@@ -178,7 +178,7 @@ class DnsServerSpecTest {
     void theExamplesOfTheManualFormOneFileWithTheDefaultLimits() throws IOException {
         StringBuilder file = new StringBuilder();
         Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/DNS-SERVER.md")))
+                .matcher(Files.readString(Path.of("../docs/recovery/DNS-SERVER.md")))
                 .results()
                 .forEach(example -> file.append(example.group(1)));
 

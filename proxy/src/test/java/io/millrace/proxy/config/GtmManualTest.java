@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The steps of {@code docs/GTM.md} add up to a valid file. */
+/** The steps of {@code docs/recovery/GTM.md} add up to a valid file. */
 class GtmManualTest {
 
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     @Test
     void theSnippetsFormOneFile() throws IOException {
-        String file = YAML.matcher(Files.readString(Path.of("..", "docs", "GTM.md")))
+        String file = YAML.matcher(Files.readString(Path.of("..", "docs", "recovery", "GTM.md")))
                 .results()
                 .map(snippet -> snippet.group(1))
                 .collect(Collectors.joining());

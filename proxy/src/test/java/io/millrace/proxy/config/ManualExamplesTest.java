@@ -15,7 +15,7 @@ class ManualExamplesTest {
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     @ParameterizedTest
-    @ValueSource(strings = {"AFFINITY.md", "BALANCING.md", "CONNECTIONS.md", "HEALTH.md", "MIGRATING.md", "ROUTES.md"})
+    @ValueSource(strings = {"traffic/AFFINITY.md", "traffic/BALANCING.md", "traffic/CONNECTIONS.md", "recovery/HEALTH.md", "start/MIGRATING.md", "traffic/ROUTES.md"})
     void examplesAreValid(String page) throws IOException {
         String text = Files.readString(Path.of("..", "docs", page));
         assertThat(YAML.matcher(text).results().map(example -> example.group(1)))

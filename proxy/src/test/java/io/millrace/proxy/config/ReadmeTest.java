@@ -21,10 +21,10 @@ class ReadmeTest {
     @ValueSource(
             strings = {
                 "README.md",
-                "docs/PROXY-PROTOCOL.md",
-                "docs/TLS.md",
-                "docs/UDP.md",
-                "docs/decisions/0002-connect-failover-outside-the-retry-budget.md"
+                "docs/traffic/PROXY-PROTOCOL.md",
+                "docs/traffic/TLS.md",
+                "docs/traffic/UDP.md",
+                "docs/internals/decisions/0002-connect-failover-outside-the-retry-budget.md"
             })
     void pointsToFilesThatExist(String page) throws IOException {
         Path file = Path.of("..", page);
@@ -34,7 +34,7 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/PROXY-PROTOCOL.md", "docs/TLS.md", "docs/UDP.md"})
+    @ValueSource(strings = {"README.md", "docs/traffic/PROXY-PROTOCOL.md", "docs/traffic/TLS.md", "docs/traffic/UDP.md"})
     void showsConfigurationsThatAreValid(String page) throws IOException {
         List<String> examples = YAML.matcher(Files.readString(Path.of("..", page)))
                 .results()

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node and a data center in two network namespaces, joined by two lines and a slower path, as in docs/LINKS.md. */
+/** A node and a data center in two network namespaces, joined by two lines and a slower path, as in docs/recovery/LINKS.md. */
 @Tag("lab")
 @Timeout(180)
 class RedundantLinksIT {

@@ -67,7 +67,7 @@ class UnboundFailoverIT {
         failOver(Duration.ofSeconds(2));
     }
 
-    /** Prints the figures for docs/GTM.md. */
+    /** Prints the figures for docs/recovery/GTM.md. */
     @Test
     @Tag("benchmarks")
     void everyClientReachesTheOtherRegionWithATtlOfTenSeconds() throws Exception {

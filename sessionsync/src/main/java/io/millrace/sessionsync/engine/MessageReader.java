@@ -10,7 +10,7 @@ import org.jgroups.util.ByteArrayDataInputStream;
  *
  * <p>Threading: that of the connection. Ownership: a message is lent to its handler; the next one overwrites it.
  * <br>Limits: keeps {@value #KEPT_BYTES} bytes; a longer message has an array of its own.
- * <br>Why: docs/decisions/0028-replication-gives-way.md
+ * <br>Why: docs/internals/decisions/0028-replication-gives-way.md
  */
 final class MessageReader {
 

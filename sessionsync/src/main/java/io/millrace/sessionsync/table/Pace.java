@@ -4,7 +4,7 @@ package io.millrace.sessionsync.table;
  * What a thread does between the steps of work on many entries. A step takes some 20 microseconds; less work than that is not interrupted.
  *
  * <p>Threading: one thread: that which writes the tables, while no slot is half written, or one that reads from a peer.
- * <br>Why: docs/decisions/0028-replication-gives-way.md
+ * <br>Why: docs/internals/decisions/0028-replication-gives-way.md
  */
 @FunctionalInterface
 public interface Pace {

@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
  *
  * <p>Threading: any thread. Ownership: the collector frees a chunk when nobody can read it any more.
  * <br>Limits: once the limit is reached, or the JVM has refused, chunks lie in the heap until earlier ones are freed.
- * <br>Why: docs/decisions/0030-sessions-lie-outside-the-heap.md
+ * <br>Why: docs/internals/decisions/0030-sessions-lie-outside-the-heap.md
  */
 final class TableMemory {
     private static final Cleaner CLEANER = Cleaner.create();

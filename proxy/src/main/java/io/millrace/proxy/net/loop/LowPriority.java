@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * The priority of threads that leave their core to a worker as soon as it has something to do, and get a tenth of one that is never idle.
  *
  * <p>Threading: no event loop. Limits: there is no way back without privileges, and a thread passes its priority on to those that it starts.
- * <br>Spec: sched_setattr(2). Why: docs/decisions/0027-traffic-comes-first.md
+ * <br>Spec: sched_setattr(2). Why: docs/internals/decisions/0027-traffic-comes-first.md
  */
 public final class LowPriority {
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: any thread that has the socket for itself, since the number of its descriptor is used.
  * <br>Errors: none; a socket goes without what the system does not offer, which the log is told once.
  * <br>Spec: Linux, Documentation/networking/tcp-thin.rst and ip-sysctl.rst (tcp_rto_min_us).
- * <br>Why: docs/decisions/0029-nodes-retransmit-sooner.md
+ * <br>Why: docs/internals/decisions/0029-nodes-retransmit-sooner.md
  */
 public final class QuickRetransmission implements Consumer<Socket> {
     private static final Logger LOG = LoggerFactory.getLogger(QuickRetransmission.class);

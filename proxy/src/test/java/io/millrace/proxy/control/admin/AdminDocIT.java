@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code docs/ADMIN.md} shows every path, in lines that can be copied; so are those of {@code docs/OPERATIONS.md}. */
+/** {@code docs/operate/ADMIN.md} shows every path, in lines that can be copied; so are those of {@code docs/operate/OPERATIONS.md}. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"POOL_EMPTY", "FAILOVER", "drill test"})
 @Tag("lab")
@@ -78,7 +78,7 @@ class AdminDocIT {
     }
 
     private static String read(String document) throws IOException {
-        return Files.readString(Path.of("..", "docs", document));
+        return Files.readString(Path.of("..", "docs", "operate", document));
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code docs/METRICS.md} has every meter, with its labels and its meaning. */
+/** {@code docs/reference/METRICS.md} has every meter, with its labels and its meaning. */
 class MetricsDocIT {
     private static final String HEAD = "| metric | type | labels | description |\n|---|---|---|---|\n";
 
@@ -24,7 +24,7 @@ class MetricsDocIT {
 
     @Test
     void holdsTheTableOfAllMeters() throws Exception {
-        String doc = Files.readString(Path.of("..", "docs", "METRICS.md"));
+        String doc = Files.readString(Path.of("..", "docs", "reference", "METRICS.md"));
         String table = doc.substring(doc.indexOf(HEAD) + HEAD.length(), doc.indexOf("<!-- End of the table. -->"));
         try (EveryMeter metered = EveryMeter.start(folder)) {
             assertThat(table.lines())

@@ -25,7 +25,7 @@ class MonitoringExamplesTest {
     @ParameterizedTest
     @ValueSource(strings = {"grafana-dashboard.json", "prometheus-alerts.yml"})
     void everyMeterThatIsNamedExists(String example) throws IOException {
-        Set<String> known = names(Files.readString(Path.of("..", "docs", "METRICS.md")));
+        Set<String> known = names(Files.readString(Path.of("..", "docs", "reference", "METRICS.md")));
         assertThat(names(Files.readString(Path.of("..", "examples", example))))
                 .hasSizeGreaterThan(10)
                 .isSubsetOf(known);
