@@ -1,5 +1,5 @@
 # One HTTPS address in front of several services, with limits that protect them.
-# Run examples/make-certificates first. See docs/traffic/ROUTES.md.
+# Run examples/make-certificates first. See docs/traffic/POLICIES.md.
 listeners:
   - name: api
     bind: ":443"

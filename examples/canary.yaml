@@ -1,5 +1,5 @@
 # A new release gets 5 % of the requests, and all requests of testers. To promote it or roll it back, change the
-# weights and reload. See docs/traffic/ROUTES.md.
+# weights and reload. See docs/traffic/POLICIES.md.
 listeners:
   - name: web
     bind: ":8080"

@@ -1,5 +1,5 @@
 # A typical site: HTTP redirects to HTTPS, assets come from disk, and the rest goes to the application.
-# Run examples/make-certificates first. See docs/traffic/ROUTES.md.
+# Run examples/make-certificates first. See docs/traffic/POLICIES.md.
 listeners:
   - name: plain
     bind: ":80"

@@ -43,6 +43,7 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>SECURITY.md</include>
         <include>docs/**</include>
         <!-- Not examples/certs, which holds locally generated private keys. -->
         <include>examples/*.yaml</include>

@@ -29,23 +29,25 @@ final class ManPage {
         return page.roff.toString();
     }
 
-    private void addSubcommands(CommandLine parent) {
-        parent.getSubcommands().values().stream()
+    static List<CommandLine> subcommands(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
                 .distinct()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
-                .forEach(command -> {
-                    addCommand(command.getCommandSpec());
-                    addSubcommands(command);
-                });
+                .toList();
     }
 
-    private void addCommand(CommandSpec command) {
+    /** The visible arguments that a command does not inherit, positional ones first. */
+    static List<ArgSpec> arguments(CommandSpec command) {
         List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
         command.options().stream()
                 .filter(option -> !option.usageHelp() && !option.versionHelp())
                 .forEach(arguments::add);
         arguments.removeIf(argument -> argument.hidden() || argument.inherited());
+        return arguments;
+    }
 
+    static String synopsis(CommandSpec command) {
+        List<ArgSpec> arguments = arguments(command);
         StringBuilder synopsis = new StringBuilder(command.qualifiedName());
         if (arguments.stream().anyMatch(ArgSpec::isOption)) {
             synopsis.append(" [OPTIONS]");
@@ -59,9 +61,20 @@ final class ManPage {
         if (!command.subcommands().isEmpty()) {
             synopsis.append(" COMMAND");
         }
-        roff.append(".SS ").append(escape(synopsis.toString())).append('\n');
+        return synopsis.toString();
+    }
+
+    private void addSubcommands(CommandLine parent) {
+        for (CommandLine command : subcommands(parent)) {
+            addCommand(command.getCommandSpec());
+            addSubcommands(command);
+        }
+    }
+
+    private void addCommand(CommandSpec command) {
+        roff.append(".SS ").append(escape(synopsis(command))).append('\n');
         addText(command.usageMessage().description());
-        for (ArgSpec argument : arguments) {
+        for (ArgSpec argument : arguments(command)) {
             roff.append(".TP\n").append(label(argument)).append('\n');
             addText(argument.description());
         }

@@ -27,8 +27,7 @@ final class ListenerSpec {
             "routes",
             ListType.of("routes", RouteSpec.SECTION, 1, ConfigSpec.MAX_ROUTES),
             "none",
-            "Rules that map requests, or TLS server names, to pools. The most specific match wins, in any order"
-                    + " (all but tcp and udp)");
+            "Rules that map requests, or TLS server names, to pools. The most specific match wins (all but tcp and udp)");
     static final Key<Integer> MAX_CONNECTIONS = Key.withDefault(
             "max-connections",
             Scalars.autoOrWhole(1, ConfigSpec.MAX_CONNECTIONS),

@@ -6,15 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** {@code docs/reference/CONFIGURATION.md} says what the program does. */
 final class ConfigurationDocTest {
-    private static final Pattern EXAMPLES = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
-
     private String doc;
 
     @BeforeEach
@@ -27,16 +23,6 @@ final class ConfigurationDocTest {
         String table = doc.substring(doc.indexOf("| key | value |"), doc.indexOf("<!-- End of the table. -->"));
         assertThat(table.lines())
                 .containsExactlyElementsOf(ReferenceTable.markdown().lines().toList());
-    }
-
-    @Test
-    void showsOnlyConfigurationsThatCanBeUsed() {
-        List<String> examples =
-                EXAMPLES.matcher(doc).results().map(MatchResult::group).toList();
-        assertThat(examples)
-                .hasSizeGreaterThan(2)
-                .allSatisfy(example -> ConfigReaderTest.valid(
-                        example.substring("```yaml\n".length(), example.length() - "```".length())));
     }
 
     @Test

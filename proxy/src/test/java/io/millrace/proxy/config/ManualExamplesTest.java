@@ -15,7 +15,25 @@ class ManualExamplesTest {
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     @ParameterizedTest
-    @ValueSource(strings = {"traffic/AFFINITY.md", "traffic/BALANCING.md", "traffic/CONNECTIONS.md", "recovery/HEALTH.md", "start/MIGRATING.md", "traffic/ROUTES.md"})
+    @ValueSource(
+            strings = {
+                "../README.md",
+                "operate/SECURITY.md",
+                "recovery/HEALTH.md",
+                "reference/CONFIGURATION.md",
+                "start/MIGRATING.md",
+                "start/PATTERNS.md",
+                "traffic/AFFINITY.md",
+                "traffic/BALANCING.md",
+                "traffic/BANDWIDTH.md",
+                "traffic/CLIENT-ADDRESSES.md",
+                "traffic/CONNECTIONS.md",
+                "traffic/HTTP.md",
+                "traffic/POLICIES.md",
+                "traffic/ROUTES.md",
+                "traffic/TLS.md",
+                "traffic/UDP.md"
+            })
     void examplesAreValid(String page) throws IOException {
         String text = Files.readString(Path.of("..", "docs", page));
         assertThat(YAML.matcher(text).results().map(example -> example.group(1)))
