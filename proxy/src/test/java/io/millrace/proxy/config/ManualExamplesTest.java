@@ -6,13 +6,26 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The YAML examples on these pages are complete, valid configurations. */
+/** The YAML examples on these pages are complete, valid configurations without warnings. */
 class ManualExamplesTest {
 
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
+
+    @TempDir
+    private static Path directory;
+
+    @BeforeAll
+    static void createWhatTheExamplesName() throws IOException {
+        Files.createDirectory(directory.resolve("dist"));
+        Files.writeString(directory.resolve("dist/index.html"), "");
+        Files.writeString(
+                directory.resolve("htpasswd"), "alice:$2y$04$7xa/2bWfFRatCbcZhKE8.eCufCeIyIa8Cd26I3y.IEjv7.5ufR1S2\n");
+    }
 
     @ParameterizedTest
     @ValueSource(
@@ -36,8 +49,12 @@ class ManualExamplesTest {
             })
     void examplesAreValid(String page) throws IOException {
         String text = Files.readString(Path.of("..", "docs", page));
+        String file = directory.resolve("millrace.yaml").toString();
         assertThat(YAML.matcher(text).results().map(example -> example.group(1)))
                 .isNotEmpty()
-                .allSatisfy(ConfigReaderTest::valid);
+                .allSatisfy(example -> assertThat(ConfigReader.read(file, example))
+                        .isInstanceOfSatisfying(
+                                ConfigReader.Valid.class,
+                                valid -> assertThat(valid.warnings()).isEmpty()));
     }
 }
