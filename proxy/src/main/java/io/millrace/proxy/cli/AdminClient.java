@@ -1,8 +1,8 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.control.report.StatusReport;
+import java.util.Objects;
+import io.millrace.proxy.control.admin.Problem;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,8 +26,6 @@ import javax.net.ssl.SSLException;
  */
 final class AdminClient {
 
-    static final ObjectMapper MAPPER = new ObjectMapper();
-
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -46,18 +44,8 @@ final class AdminClient {
     /** What a node said; {@code text} is JSON. */
     record Answer(int status, String text) {
 
-        JsonNode json() throws CommandFailure {
-            return parse(text);
-        }
-    }
-
-    /** JSON of a node. */
-    static JsonNode parse(String text) throws CommandFailure {
-        try {
-            return MAPPER.readTree(text);
-        } catch (JsonProcessingException other) {
-            throw CommandFailure.failed(
-                    "the answer is no JSON (expected: --address names an admin listener of Millrace)");
+        <T> T as(Class<T> report) throws CommandFailure {
+            return ReportReader.read(text, report);
         }
     }
 
@@ -78,6 +66,19 @@ final class AdminClient {
         return answer(request(path).timeout(TIMEOUT).build());
     }
 
+    /** The status, with its problems also if the node is too old to list them. */
+    static StatusReport status(Answer answer) throws CommandFailure {
+        StatusReport status = answer.as(StatusReport.class);
+        if (status.node() == null) {
+            throw ReportReader.unexpected("names no node");
+        }
+        return status.problems() == null ? status.withProblems() : status;
+    }
+
+    StatusReport status() throws CommandFailure {
+        return status(get("/status"));
+    }
+
     boolean exists(String path) throws CommandFailure {
         return send(request(path).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.discarding())
                         .statusCode()
@@ -90,7 +91,7 @@ final class AdminClient {
                 .timeout(TIMEOUT)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(
-                        MAPPER.valueToTree(body).toString()))
+                        ReportReader.MAPPER.valueToTree(body).toString()))
                 .build());
     }
 
@@ -152,7 +153,7 @@ final class AdminClient {
         }
         String detail;
         try {
-            detail = answer.json().path("detail").asText();
+            detail = Objects.requireNonNullElse(answer.as(Problem.Text.class).detail(), "");
         } catch (CommandFailure ignored) {
             // No problem in the form of the API, so its status has to do.
             detail = "";

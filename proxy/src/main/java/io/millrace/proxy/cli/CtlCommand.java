@@ -1,6 +1,30 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.feature.capacity.CapacityCheck;
+import io.millrace.proxy.control.report.ExplainReport;
+import io.millrace.proxy.node.ReloadResult;
+import io.millrace.proxy.control.report.ReloadReport;
+import io.millrace.proxy.control.report.StatusReport;
+import java.util.function.Function;
+import io.millrace.proxy.control.report.ConfigReport;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.report.ChangeReport;
+import java.util.Objects;
+import io.millrace.proxy.control.report.EventReport;
+import io.millrace.proxy.control.report.ClusterReport;
+import io.millrace.proxy.control.report.PoolReport;
+import io.millrace.proxy.control.admin.LinkRoutes.ChangedLink;
+import io.millrace.proxy.control.admin.LinkRoutes.LinkList;
+import io.millrace.proxy.control.admin.LogLevelRoutes.LogLevelReport;
+import io.millrace.proxy.control.admin.AlarmTests.AlarmOutcome;
+import io.millrace.proxy.control.admin.AlarmTests.AlarmOutcomes;
+import io.millrace.proxy.control.admin.Service.ClientSession;
+import io.millrace.proxy.control.admin.Service.Sessions;
+import io.millrace.proxy.control.admin.Service.Connections;
+import io.millrace.proxy.control.admin.Service.Events;
+import io.millrace.proxy.control.admin.Service.ZoneInPools;
+import io.millrace.proxy.control.admin.Service.Pools;
 import io.millrace.proxy.cli.AdminClient.Answer;
 import io.millrace.proxy.cli.Tables.Member;
 import java.io.PrintWriter;
@@ -27,7 +51,7 @@ import picocli.CommandLine.Spec;
         footer = "TARGET is POOL/ENDPOINT, POOL/ZONE, ZONE for that zone in all pools, or LINK (also link:LINK).")
 final class CtlCommand {
 
-    private static final int FINDINGS = 20;
+    private static final int PROBLEMS = 20;
 
     @Mixin
     private AdminOptions admin;
@@ -62,51 +86,43 @@ final class CtlCommand {
         private ScopeOption scope;
     }
 
-    /** What is told of an answer. */
-    interface Telling {
-        List<Line> lines(JsonNode answer) throws CommandFailure;
-    }
-
     @Command(description = "Show node status and current problems.")
     void status() throws CommandFailure {
-        show(admin.client().get("/status"), CtlCommand::overview);
+        Answer answer = admin.client().get("/status");
+        show(answer, json ? List.of() : overview(AdminClient.status(answer)));
     }
 
-    private static List<Line> overview(JsonNode status) {
+    private static List<Line> overview(StatusReport status) {
         List<Line> lines = new ArrayList<>();
         lines.add(TopPicture.title(status));
-        List<Line> findings = Findings.of(status);
-        lines.addAll(findings.isEmpty() ? List.of(Line.plain("nothing is wrong")) : Line.first(FINDINGS, findings));
-        if (status.has("gtm")) {
+        lines.addAll(Tables.problems(status.problems(), PROBLEMS));
+        if (status.gtm() != null) {
             lines.add(Line.plain(""));
-            lines.add(GtmTables.summary(status.path("gtm")));
-            if (status.path("listeners").isEmpty() && status.path("pools").isEmpty()) {
+            lines.add(GtmTables.summary(status.gtm()));
+            if (status.listeners().isEmpty() && status.pools().isEmpty()) {
                 return lines;
             }
         }
         lines.add(Line.plain(""));
-        lines.addAll(Tables.pools(status.path("pools")));
+        lines.addAll(Tables.pools(status.pools()));
         lines.add(Line.plain(""));
-        if (status.has("links")) {
-            lines.addAll(LinkTables.links(status.path("links")));
+        lines.addAll(LinkTables.overview(status.links()));
+        lines.addAll(Tables.listeners(status.listeners()));
+        if (!status.bandwidthGroups().isEmpty()) {
             lines.add(Line.plain(""));
-        }
-        lines.addAll(Tables.listeners(status.path("listeners")));
-        if (!status.path("bandwidthGroups").isEmpty()) {
-            lines.add(Line.plain(""));
-            lines.addAll(Tables.bandwidthGroups(status.path("bandwidthGroups")));
+            lines.addAll(Tables.bandwidthGroups(status.bandwidthGroups()));
         }
         return lines;
     }
 
     @Command(description = "List the pools.")
     void pools() throws CommandFailure {
-        show(admin.client().get("/pools"), answer -> Tables.pools(answer.path("pools")));
+        show(admin.client().get("/pools"), Pools.class, answer -> Tables.pools(answer.pools()));
     }
 
     @Command(description = "List the links to backends, with their health and load.")
     void links() throws CommandFailure {
-        show(admin.client().get("/links"), answer -> LinkTables.links(answer.path("links")));
+        show(admin.client().get("/links"), LinkList.class, answer -> LinkTables.links(answer.links()));
     }
 
     @Command(description = "List the endpoints of all pools, or of one pool.")
@@ -114,20 +130,20 @@ final class CtlCommand {
             throws CommandFailure {
         AdminClient client = admin.client();
         if (pool == null) {
-            show(client.get("/pools"), answer -> Tables.endpoints(Member.of(answer.path("pools"))));
+            show(client.get("/pools"), Pools.class, answer -> Tables.endpoints(Member.of(answer.pools())));
         } else {
             show(
                     client.get(pathOf(pool, client)),
-                    answer -> Tables.endpoints(
-                            Member.of(AdminClient.MAPPER.createArrayNode().add(answer))));
+                    PoolReport.class,
+                    answer -> Tables.endpoints(Member.of(List.of(answer))));
         }
     }
 
     /** The path of a pool. Errors: for one that is not there, with the name that was meant. */
     private static String pathOf(String pool, AdminClient client) throws CommandFailure {
         Map<String, String> paths = new HashMap<>();
-        for (JsonNode each : client.get("/pools").json().path("pools")) {
-            String name = each.path("name").asText();
+        for (PoolReport each : client.get("/pools").as(Pools.class).pools()) {
+            String name = each.name();
             paths.put(name, AdminClient.path("pools", name));
         }
         if (!paths.containsKey(pool)) {
@@ -147,7 +163,7 @@ final class CtlCommand {
         if (follow) {
             follow(client);
         } else {
-            show(client.get("/events"), answer -> Tables.events(answer.path("events")));
+            show(client.get("/events"), Events.class, answer -> Tables.events(answer.events()));
         }
     }
 
@@ -156,16 +172,17 @@ final class CtlCommand {
         try (EventStream coming = client.events()) {
             long last = 0;
             if (!json) {
-                JsonNode known = client.get("/events").json().path("events");
+                List<EventReport> known = client.get("/events").as(Events.class).events();
                 Screen.print(Tables.events(known), out());
-                last = known.path(known.size() - 1).path("sequence").asLong();
+                last = known.isEmpty() ? 0 : known.get(known.size() - 1).sequence();
             }
             for (String text = coming.nextOrNull(); text != null; text = coming.nextOrNull()) {
-                long sequence = AdminClient.parse(text).path("sequence").asLong();
-                if (json || sequence > last) {
-                    show(new Answer(200, text), event -> List.of(Tables.event(event)));
+                Answer answer = new Answer(200, text);
+                EventReport event = answer.as(EventReport.class);
+                if (json || event.sequence() > last) {
+                    show(answer, List.of(Tables.event(event)));
                 }
-                last = Math.max(last, sequence);
+                last = Math.max(last, event.sequence());
             }
         }
         throw CommandFailure.failed("the node has ended the events (is it still running?)");
@@ -205,12 +222,12 @@ final class CtlCommand {
         if (order.lasting != null) {
             body.put("expires", order.lasting);
         }
-        show(client.post(target.path(), body), answer -> steered(target, answer));
+        showSteered(target, client.post(target.path(), body));
     }
 
     private static Target target(String words, AdminClient client) throws CommandFailure {
-        JsonNode status = client.get("/status").json();
-        return Target.of(words, status.path("pools"), status.path("links"));
+        StatusReport status = client.get("/status").as(StatusReport.class);
+        return Target.of(words, status.pools(), LinkTables.names(status.links()));
     }
 
     static Map<String, Object> because(Reason reason) {
@@ -222,21 +239,19 @@ final class CtlCommand {
     }
 
     /** The endpoints that an order was about: one, those of a zone, or of a zone in all pools. */
-    private static List<Line> steered(Target target, JsonNode answer) {
-        if (target.kind() == Target.Kind.LINK) {
-            return LinkTables.changed(answer);
-        }
+    private void showSteered(Target target, Answer answer) throws CommandFailure {
         String pool = target.pool();
-        List<Member> members = new ArrayList<>();
-        if (answer.has("pools")) {
-            answer.path("pools")
-                    .forEach(each -> members.addAll(Member.of(each.path("pool").asText(), each.path("zone"))));
-        } else if (answer.has("endpoints")) {
-            members.addAll(Member.of(pool, answer));
+        if (target.kind() == Target.Kind.LINK) {
+            show(answer, ChangedLink.class, LinkTables::changed);
+        } else if (target.kind() == Target.Kind.ENDPOINT) {
+            show(answer, EndpointReport.class, endpoint -> Tables.endpoints(List.of(new Member(pool, endpoint))));
+        } else if (!pool.isEmpty()) {
+            show(answer, PoolReport.ZoneReport.class, zone -> Tables.endpoints(Member.of(pool, zone.endpoints())));
         } else {
-            members.add(new Member(pool, answer));
+            show(answer, ZoneInPools.class, zones -> Tables.endpoints(zones.pools().stream()
+                    .flatMap(each -> Member.of(each.pool(), each.zone().endpoints()).stream())
+                    .toList()));
         }
-        return Tables.endpoints(members);
     }
 
     @Command(description = "Clear a target's override, so that the configuration applies again.")
@@ -251,9 +266,9 @@ final class CtlCommand {
         Map<String, Object> body = scope.addTo(because(reason));
         if (target.kind() != Target.Kind.ENDPOINT) {
             body.put("state", "ready");
-            show(client.post(target.path(), body), answer -> steered(target, answer));
+            showSteered(target, client.post(target.path(), body));
         } else {
-            show(client.post(target.path() + "/restore", body), answer -> steered(target, answer));
+            showSteered(target, client.post(target.path() + "/restore", body));
         }
     }
 
@@ -266,7 +281,8 @@ final class CtlCommand {
         AdminClient client = admin.client();
         show(
                 client.post(pathOf(pool, client) + "/failback", scope.addTo(because(reason))),
-                answer -> Tables.pools(AdminClient.MAPPER.createArrayNode().add(answer)));
+                PoolReport.class,
+                answer -> Tables.pools(List.of(answer)));
     }
 
     @Command(description = "Show the traffic manager's answer to a DNS query, and why.")
@@ -287,7 +303,7 @@ final class CtlCommand {
             throws CommandFailure {
         String query = "?name=" + AdminClient.encoded(name) + "&from=" + AdminClient.encoded(from) + "&type="
                 + AdminClient.encoded(type);
-        show(admin.client().get("/gtm/explain" + query), GtmTables::explanation);
+        show(admin.client().get("/gtm/explain" + query), ExplainReport.class, GtmTables::explanation);
     }
 
     @Command(description = "Show whether the rest would carry the peak demand after any one loss.")
@@ -297,23 +313,23 @@ final class CtlCommand {
             @Mixin Reason reason)
             throws CommandFailure {
         AdminClient client = admin.client();
-        show(reset ? client.post("/capacity/reset", because(reason)) : client.get("/capacity"), CapacityLines::of);
+        show(reset ? client.post("/capacity/reset", because(reason)) : client.get("/capacity"), CapacityCheck.class, CapacityLines::of);
     }
 
     @Command(description = "Reload the configuration file.")
     int reload(@Mixin Reason reason) throws CommandFailure {
         Answer answer = admin.client().post("/reload", because(reason));
-        show(answer, CtlCommand::outcome);
+        show(answer, ReloadReport.class, CtlCommand::outcome);
         return answer.status() == 200 ? ExitCode.FINE : ExitCode.FAILED;
     }
 
-    private static List<Line> outcome(JsonNode reload) {
-        if (reload.path("outcome").asText().equals("ok")) {
+    private static List<Line> outcome(ReloadReport reload) {
+        if (reload.outcome() == ReloadResult.Outcome.OK) {
             return List.of(Line.plain("the configuration is in force"));
         }
         List<Line> lines = new ArrayList<>();
         lines.add(new Line(Tone.BAD, "nothing has changed:"));
-        reload.path("problems").forEach(problem -> lines.add(Line.plain("  " + problem.asText())));
+        reload.problems().forEach(problem -> lines.add(Line.plain("  " + problem)));
         return lines;
     }
 
@@ -322,23 +338,23 @@ final class CtlCommand {
             @Parameters(arity = "0..1", paramLabel = "ALARM", description = "Alarm name (default: all).") String alarm)
             throws CommandFailure {
         Answer answer = admin.client().post("/alarms/test", alarm == null ? Map.of() : Map.of("alarm", alarm));
-        if (answer.json().path("alarms").isEmpty()) {
+        if (answer.as(AlarmOutcomes.class).alarms().isEmpty()) {
             throw CommandFailure.failed("no alarms are configured (expected: an `alarms` section)");
         }
-        show(answer, CtlCommand::alarmOutcomes);
+        show(answer, AlarmOutcomes.class, CtlCommand::alarmOutcomes);
         return answer.status() == 200 ? ExitCode.FINE : ExitCode.FAILED;
     }
 
-    private static List<Line> alarmOutcomes(JsonNode test) {
+    private static List<Line> alarmOutcomes(AlarmOutcomes test) {
         List<Line> lines = new ArrayList<>();
-        for (JsonNode outcome : test.path("alarms")) {
-            String name = outcome.path("alarm").asText();
+        for (AlarmOutcome outcome : test.alarms()) {
+            String name = outcome.alarm();
             lines.add(
-                    outcome.path("delivered").asBoolean()
+                    outcome.delivered()
                             ? Line.plain(name + ": delivered")
                             : new Line(
                                     Tone.BAD,
-                                    name + ": failed: " + outcome.path("error").asText()));
+                                    name + ": failed: " + outcome.error()));
         }
         return lines;
     }
@@ -360,31 +376,32 @@ final class CtlCommand {
             throws CommandFailure {
         AdminClient node = admin.client();
         if (pool == null) {
-            show(node.get("/sessions"), answer -> Tables.sessions(answer.path("tables")));
+            show(node.get("/sessions"), Sessions.class, answer -> Tables.sessions(answer.tables()));
         } else if (client == null) {
             throw CommandFailure.misused("sessions of " + pool + ": which client? (expected: POOL CLIENT, or neither)");
         } else {
             show(
                     node.get(AdminClient.path("sessions", pool) + "?client=" + AdminClient.encoded(client)),
-                    answer -> List.of(Line.plain(answer.path("endpoint").asText("bound to nobody"))));
+                    ClientSession.class,
+                    answer -> List.of(Line.plain(Objects.requireNonNullElse(answer.endpoint(), "bound to nobody"))));
         }
     }
 
     @Command(description = "Show the cluster's nodes and their replication state.")
     void cluster() throws CommandFailure {
-        show(admin.client().get("/cluster"), Tables::cluster);
+        show(admin.client().get("/cluster"), ClusterReport.class, Tables::cluster);
     }
 
     @Command(description = "Print the active configuration, without secrets.")
     void config() throws CommandFailure {
         Answer answer = admin.client().get("/config");
         if (!json) {
-            JsonNode config = answer.json();
-            out().println(Harmless.line("# " + config.path("file").asText() + ", sha256 "
-                    + config.path("sha256").asText()));
-            out().println(Harmless.json(config.path("configuration").toPrettyString()));
+            ConfigReport config = answer.as(ConfigReport.class);
+            out().println(Harmless.line("# " + config.file() + ", sha256 "
+                    + config.sha256()));
+            out().println(Harmless.json(ReportReader.MAPPER.valueToTree(config.configuration()).toPrettyString()));
         } else {
-            show(answer, config -> List.of());
+            show(answer, List.of());
         }
     }
 
@@ -405,7 +422,8 @@ final class CtlCommand {
             throws CommandFailure {
         show(
                 admin.client().get("/connections?by=" + AdminClient.encoded(order) + "&limit=" + limit),
-                answer -> Tables.connections(answer.path("connections")));
+                Connections.class,
+                answer -> Tables.connections(answer.connections()));
     }
 
     @Command(name = "log-level", description = "Show the log level, or override it until the process ends.")
@@ -422,21 +440,30 @@ final class CtlCommand {
         body.put("level", level);
         show(
                 level == null ? client.get("/log-level") : client.post("/log-level", body),
-                answer -> List.of(Line.plain(answer.path("level").asText() + " ("
-                        + answer.path("source").asText() + ")")));
+                LogLevelReport.class,
+                answer -> List.of(Line.plain(Words.word(answer.level()) + " ("
+                        + Words.word(answer.source()) + ")")));
     }
 
     AdminClient client() throws CommandFailure {
         return admin.client();
     }
 
-    void show(Answer answer, Telling telling) throws CommandFailure {
+    /** Prints the lines for a report, and for a change also its delivery and its warnings. */
+    <T> void show(Answer answer, Class<T> report, Function<T, List<Line>> telling) throws CommandFailure {
+        List<Line> lines = new ArrayList<>();
+        if (!json) {
+            lines.addAll(telling.apply(answer.as(report)));
+            lines.addAll(DeliveryLines.of(answer.as(ChangeReport.class)));
+        }
+        show(answer, lines);
+    }
+
+    private void show(Answer answer, List<Line> lines) {
         if (json) {
             out().println(Harmless.json(answer.text().strip()));
         } else {
-            Screen.print(telling.lines(answer.json()), out());
-            Screen.print(DeliveryLines.of(answer.json()), out());
-            Screen.print(CapacityLines.warnings(answer.json()), out());
+            Screen.print(lines, out());
         }
     }
 

@@ -1,6 +1,10 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.DeliveryReport;
+import io.millrace.proxy.control.report.ChangeReport;
+import java.util.Objects;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -11,33 +15,37 @@ final class DeliveryLines {
 
     private DeliveryLines() {}
 
-    /** The lines for a response; none if it has no {@code delivery}, or if the change was for one node and went well. */
-    static List<Line> of(JsonNode response) {
-        return of(response, "it runs an older version; repeat the command there");
+    /** The lines for a response; none if it was no change, or if the change was for one node and went well. */
+    static List<Line> of(ChangeReport change) {
+        List<Line> lines = new ArrayList<>();
+        if (change.delivery() != null) {
+            lines.addAll(of(change.delivery(), "it runs an older version; repeat the command there"));
+        }
+        lines.addAll(warnings(change.warnings()));
+        return lines;
     }
 
-    /** The same, with what an older version means for this change. */
-    static List<Line> of(JsonNode response, String olderVersion) {
-        JsonNode delivery = response.path("delivery");
+    /** The lines for a delivery, with what an older version means for this change. */
+    static List<Line> of(DeliveryReport delivery, String olderVersion) {
         List<Line> lines = new ArrayList<>();
-        if (delivery.path("scope").asText().equals("cluster")) {
-            List<String> confirmed = new ArrayList<>();
-            delivery.path("confirmed").forEach(node -> confirmed.add(node.asText()));
-            lines.add(Line.plain("confirmed by " + String.join(", ", confirmed)));
+        if (delivery.scope() == OverrideScope.CLUSTER) {
+            lines.add(Line.plain("confirmed by " + Words.list(delivery.confirmed())));
         }
-        for (JsonNode node : delivery.path("unconfirmed")) {
-            String why = switch (node.path("reason").asText()) {
-                case "unreachable" -> "unreachable; it gets the change when it returns";
-                case "older-version" -> olderVersion;
-                default -> "no reply in time; it gets the change when it catches up";
+        for (DeliveryReport.UnconfirmedNode node : delivery.unconfirmed()) {
+            String why = switch (Objects.requireNonNullElse(node.reason(), DeliveryReport.Unconfirmed.TIMEOUT)) {
+                case UNREACHABLE -> "unreachable; it gets the change when it returns";
+                case OLDER_VERSION -> olderVersion;
+                case TIMEOUT -> "no reply in time; it gets the change when it catches up";
             };
-            lines.add(
-                    new Line(Tone.WARN, "not confirmed by " + node.path("node").asText() + ": " + why));
+            lines.add(new Line(Tone.WARN, "not confirmed by " + node.node() + ": " + why));
         }
-        if (delivery.has("storeProblem")) {
-            lines.add(new Line(
-                    Tone.BAD, "not stored: " + delivery.path("storeProblem").asText()));
+        if (delivery.storeProblem() != null) {
+            lines.add(new Line(Tone.BAD, "not stored: " + delivery.storeProblem()));
         }
         return lines;
+    }
+
+    static List<Line> warnings(List<String> warnings) {
+        return warnings.stream().map(warning -> new Line(Tone.WARN, "warning: " + warning)).toList();
     }
 }

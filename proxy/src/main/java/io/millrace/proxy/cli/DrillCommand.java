@@ -1,6 +1,12 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Objects;
+import io.millrace.proxy.feature.drill.report.DrillReport;
+import io.millrace.proxy.control.admin.DrillReportRoutes.ReportList;
+import io.millrace.proxy.control.admin.DrillRoutes.CurrentDrill;
+import io.millrace.proxy.control.admin.DrillRoutes.DrillChange;
+import io.millrace.proxy.control.admin.DrillRoutes.DrillPreview;
+import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.cli.AdminClient.Answer;
 import io.millrace.proxy.config.DrillPlanReader;
 import java.io.IOException;
@@ -60,8 +66,9 @@ final class DrillCommand {
         if (answer == null) {
             return ExitCode.MISUSED;
         }
-        show(answer, DrillLines.preview(answer.json()));
-        return answer.json().path("refusals").isEmpty() ? ExitCode.FINE : ExitCode.FAILED;
+        DrillPreview preview = answer.as(DrillPreview.class);
+        show(answer, DrillLines.preview(preview));
+        return preview.refusals().isEmpty() ? ExitCode.FINE : ExitCode.FAILED;
     }
 
     @Command(
@@ -100,11 +107,11 @@ final class DrillCommand {
         if (answer == null) {
             return ExitCode.MISUSED;
         }
-        JsonNode started = answer.json();
         if (answer.status() != 200) {
-            printErrors(started.path("detail").asText());
+            printErrors(answer.as(Problem.Text.class).detail());
             throw CommandFailure.failed("the drill is refused, and nothing has changed (--force overrides this)");
         }
+        DrillChange started = answer.as(DrillChange.class);
         if (hold) {
             show(answer, DrillLines.started(started));
             return ExitCode.FINE;
@@ -112,13 +119,13 @@ final class DrillCommand {
         return follow(client, started, html);
     }
 
-    private int follow(AdminClient client, JsonNode started, @Nullable Path html) throws CommandFailure {
+    private int follow(AdminClient client, DrillChange started, @Nullable Path html) throws CommandFailure {
         PrintWriter progress = json ? spec.commandLine().getErr() : out();
-        String id = started.at("/drill/id").asText();
+        String id = started.drill().id();
         DrillWatch watch = new DrillWatch(client, id, progress);
         OsSignal.tryHandle("INT", watch::interrupt);
         Screen.print(DrillLines.started(started), progress);
-        watch.awaitEnd(started.at("/drill/remainingSeconds").asLong());
+        watch.awaitEnd(Objects.requireNonNullElse(started.drill().remainingSeconds(), 0L));
         Answer report = watch.awaitReport();
         if (json) {
             print(report.text(), "json");
@@ -130,22 +137,22 @@ final class DrillCommand {
             write(fetchReport(client, id, "html"), html);
             Screen.print(List.of(Line.plain("The report with its chart is in " + html)), progress);
         }
-        return report.json().path("passed").asBoolean() ? ExitCode.FINE : ExitCode.FAILED;
+        return report.as(DrillReport.class).passed() ? ExitCode.FINE : ExitCode.FAILED;
     }
 
     @Command(description = "Show the running drill and its progress.")
     void status() throws CommandFailure {
         Answer answer = admin.client().get("/drills");
-        show(answer, DrillLines.status(answer.json()));
+        show(answer, DrillLines.status(answer.as(CurrentDrill.class)));
     }
 
     @Command(description = "Stop the running drill on all nodes. Traffic returns by the failback ramp.")
     void stop(@Option(names = "--reason", paramLabel = "TEXT", description = REASON) @Nullable String reason)
             throws CommandFailure {
         Answer answer = admin.client().post("/drills/stop", because(reason));
-        List<Line> lines =
-                new ArrayList<>(List.of(DrillLines.ended(answer.json().path("drill"))));
-        lines.addAll(DrillLines.delivery(answer.json()));
+        DrillChange stopped = answer.as(DrillChange.class);
+        List<Line> lines = new ArrayList<>(List.of(DrillLines.ended(stopped.drill())));
+        lines.addAll(DrillLines.delivery(stopped));
         show(answer, lines);
     }
 
@@ -174,7 +181,7 @@ final class DrillCommand {
         AdminClient client = admin.client();
         if (list) {
             Answer answer = client.get("/drills/reports");
-            show(answer, DrillLines.reports(answer.json()));
+            show(answer, DrillLines.reports(answer.as(ReportList.class)));
             return;
         }
         String chosen = format == null ? defaultFormat(output) : format.toLowerCase(Locale.ROOT);

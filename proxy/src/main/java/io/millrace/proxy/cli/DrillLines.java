@@ -1,6 +1,15 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.DeliveryReport;
+import io.millrace.proxy.control.report.DrillStatus;
+import io.millrace.proxy.feature.drill.DrillEnd;
+import java.util.Objects;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.admin.DrillReportRoutes.ReportEntry;
+import io.millrace.proxy.control.admin.DrillReportRoutes.ReportList;
+import io.millrace.proxy.control.admin.DrillRoutes.CurrentDrill;
+import io.millrace.proxy.control.admin.DrillRoutes.DrillChange;
+import io.millrace.proxy.control.admin.DrillRoutes.DrillPreview;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -11,29 +20,30 @@ final class DrillLines {
 
     private DrillLines() {}
 
-    static List<Line> preview(JsonNode preview) {
+    static List<Line> preview(DrillPreview preview) {
         List<Line> lines = new ArrayList<>();
-        lines.add(Line.plain("drill " + preview.path("name").asText() + " would fail "
-                + Words.list(preview.path("targets")) + " for " + time(preview.path("durationSeconds")) + ", depth "
-                + preview.path("depth").asText()));
+        lines.add(Line.plain("drill " + preview.name() + " would fail "
+                + Words.list(preview.targets()) + " for " + time(preview.durationSeconds()) + ", depth "
+                + Words.word(preview.depth())));
         lines.add(Line.plain(""));
-        preview.path("text").forEach(line -> lines.add(Line.plain(line.asText())));
-        lines.addAll(CapacityLines.warnings(preview));
-        if (!preview.path("refusals").isEmpty()) {
-            String force = preview.path("forceable").asBoolean(true) ? " without --force." : ", also with --force.";
+        preview.text().forEach(line -> lines.add(Line.plain(line)));
+        lines.addAll(DeliveryLines.warnings(preview.warnings()));
+        if (!preview.refusals().isEmpty()) {
+            // Releases that cannot fail a node send neither member.
+            String force = preview.forceable() || preview.nodes().isEmpty() ? " without --force." : ", also with --force.";
             lines.add(new Line(Tone.BAD, "`millrace drill run` would refuse this plan" + force));
         }
         return lines;
     }
 
     /** The response to a start. */
-    static List<Line> started(JsonNode response) {
-        JsonNode drill = response.path("drill");
-        List<Line> lines = new ArrayList<>(List.of(title(drill)));
+    static List<Line> started(DrillChange response) {
+        DrillStatus drill = response.drill();
+        List<Line> lines = new ArrayList<>(List.of(new Line(Tone.HAND, drill.describe())));
         lines.addAll(delivery(response));
-        JsonNode delivery = response.path("delivery");
-        if (drill.path("hold").asBoolean()) {
-            if (!delivery.path("stored").asBoolean() && !delivery.has("storeProblem")) {
+        DeliveryReport delivery = response.delivery();
+        if (drill.hold()) {
+            if (!delivery.stored() && delivery.storeProblem() == null) {
                 lines.add(new Line(Tone.WARN, "not stored: without node.state-dir this node forgets it at a restart"));
             }
             lines.add(Line.plain("The traffic stays away until `millrace drill stop`."));
@@ -41,96 +51,62 @@ final class DrillLines {
         return lines;
     }
 
-    static List<Line> delivery(JsonNode response) {
-        return DeliveryLines.of(response, "it runs an older version without drills, and keeps its traffic as it is");
+    static List<Line> delivery(DrillChange response) {
+        return DeliveryLines.of(response.delivery(), "it runs an older version without drills, and keeps its traffic as it is");
     }
 
-    /** What a drill fails, and who started it. */
-    static Line title(JsonNode drill) {
-        String reason = drill.path("reason").asText();
-        return new Line(
-                Tone.HAND,
-                "drill " + drill.path("name").asText() + " (" + drill.path("id").asText() + ") fails "
-                        + Words.list(drill.path("targets"))
-                        + (drill.has("endsAt")
-                                ? " until " + Words.instant(drill.path("endsAt"))
-                                : " until it is stopped")
-                        + ", depth " + drill.path("depth").asText()
-                        + (drill.path("forced").asBoolean() ? ", forced by " : ", by ")
-                        + drill.path("by").asText() + " on node "
-                        + drill.path("node").asText()
-                        + (reason.isEmpty() ? "" : ": " + reason));
+    static Line progress(DrillStatus drill) {
+        String left = drill.remainingSeconds() != null ? ", " + time(drill.remainingSeconds()) + " left" : "";
+        String summary = drill.progress() == null ? "" : drill.progress().summary();
+        return Line.plain(time(drill.elapsedSeconds()) + left + (summary.isEmpty() ? "" : "  " + summary));
     }
 
-    static Line progress(JsonNode drill) {
-        String left = drill.has("remainingSeconds") ? ", " + time(drill.path("remainingSeconds")) + " left" : "";
-        String summary = drill.at("/progress/summary").asText();
-        return Line.plain(time(drill.path("elapsedSeconds")) + left + (summary.isEmpty() ? "" : "  " + summary));
-    }
-
-    static Line ended(JsonNode drill) {
-        JsonNode end = drill.path("end");
-        String reason = end.path("reason").asText();
-        String text = "drill " + drill.path("name").asText()
+    static Line ended(DrillStatus drill) {
+        DrillEnd end = Objects.requireNonNull(drill.end());
+        String reason = Words.word(end.reason());
+        String text = "drill " + drill.name()
                 + switch (reason) {
-                    case "expired" -> " ended after " + time(drill.path("elapsedSeconds")) + ": ";
-                    case "stopped" -> " was stopped after " + time(drill.path("elapsedSeconds")) + " ";
+                    case "expired" -> " ended after " + time(drill.elapsedSeconds()) + ": ";
+                    case "stopped" -> " was stopped after " + time(drill.elapsedSeconds()) + " ";
                     default ->
-                        " was aborted after " + time(drill.path("elapsedSeconds")) + " by node "
-                                + end.path("node").asText() + " (" + reason + "): ";
+                        " was aborted after " + time(drill.elapsedSeconds()) + " by node "
+                                + end.node() + " (" + reason + "): ";
                 }
-                + end.path("detail").asText();
+                + end.detail();
         return new Line(reason.equals("expired") || reason.equals("stopped") ? Tone.PLAIN : Tone.BAD, text);
     }
 
     /** The response of {@code GET /drills}. */
-    static List<Line> status(JsonNode drills) {
+    static List<Line> status(CurrentDrill drills) {
         List<Line> lines = new ArrayList<>();
-        if (drills.has("running")) {
-            lines.addAll(findings(drills.path("running")));
-            lines.add(progress(drills.path("running")));
+        if (drills.running() != null) {
+            DrillStatus.listProblems(drills.running())
+                    .forEach(problem -> lines.add(new Line(Tone.of(problem.severity()), problem.text())));
+            lines.add(progress(drills.running()));
         } else {
             lines.add(Line.plain("no drill is running"));
         }
-        if (drills.has("last")) {
-            lines.add(ended(drills.path("last")));
-        }
-        return lines;
-    }
-
-    /** What {@code ctl status} shows of a running drill; nothing for a missing node. */
-    static List<Line> findings(JsonNode drill) {
-        List<Line> lines = new ArrayList<>();
-        if (drill.has("id")) {
-            lines.add(title(drill));
-        }
-        if (drill.has("alarm")) {
-            lines.add(new Line(
-                    Tone.BAD,
-                    "the hold continues, although " + drill.path("alarm").asText()));
+        if (drills.last() != null) {
+            lines.add(ended(drills.last()));
         }
         return lines;
     }
 
     /** The response of {@code GET /drills/reports}. */
-    static List<Line> reports(JsonNode list) {
+    static List<Line> reports(ReportList list) {
         TextTable table = new TextTable("ID", "NAME", "LASTED", "END", "VERDICT");
-        for (JsonNode report : list.path("reports")) {
+        for (ReportEntry report : list.reports()) {
             table.add(
                     Tone.PLAIN,
-                    report.path("id").asText(),
-                    report.path("name").asText(),
-                    time(Math.round(report.path("durationMillis").asDouble() / 1000)),
-                    report.path("endReason").asText("-"),
-                    report.path("verdict").asText());
+                    report.id(),
+                    report.name(),
+                    time(Math.round(report.durationMillis() / 1000.0)),
+                    report.endReason() == null ? "" : Words.word(report.endReason()),
+                    Words.word(report.verdict()));
         }
         List<Line> lines = new ArrayList<>(table.lines());
-        list.path("problems").forEach(problem -> lines.add(new Line(Tone.WARN, problem.asText())));
+        list.problems().forEach(problem -> lines.add(new Line(Tone.WARN, problem)));
         return lines;
-    }
-
-    private static String time(JsonNode seconds) {
-        return time(seconds.asLong());
     }
 
     private static String time(long seconds) {

@@ -1,6 +1,8 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.DrillStatus;
+import io.millrace.proxy.feature.drill.report.DrillReport;
+import io.millrace.proxy.control.admin.DrillRoutes.CurrentDrill;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.PrintWriter;
 import java.util.List;
@@ -55,9 +57,9 @@ final class DrillWatch {
         boolean away = false;
         while (true) {
             pause();
-            JsonNode drills;
+            CurrentDrill drills;
             try {
-                drills = client.get("/drills").json();
+                drills = client.get("/drills").as(CurrentDrill.class);
             } catch (CommandFailure failure) {
                 if (interrupts.get() > 0 || NanoClock.now() - giveUpNanos > 0) {
                     throw CommandFailure.failed(failure.getMessage() + "; the nodes end the drill by themselves");
@@ -69,10 +71,10 @@ final class DrillWatch {
                 continue;
             }
             away = false;
-            JsonNode running = drills.path("running");
-            if (!running.path("id").asText().equals(id)) {
-                if (drills.at("/last/id").asText().equals(id)) {
-                    print(DrillLines.ended(drills.path("last")));
+            DrillStatus running = drills.running();
+            if (running == null || !running.id().equals(id)) {
+                if (drills.last() != null && drills.last().id().equals(id)) {
+                    print(DrillLines.ended(drills.last()));
                 }
                 return;
             }
@@ -81,7 +83,7 @@ final class DrillWatch {
             } else if (NanoClock.now() - nextLineNanos >= 0) {
                 print(DrillLines.progress(running));
                 boolean slow =
-                        !Screen.isTerminal() && running.path("elapsedSeconds").asLong() >= 60;
+                        !Screen.isTerminal() && running.elapsedSeconds() >= 60;
                 nextLineNanos += PROGRESS_NANOS * (slow ? SLOW_PROGRESS_FACTOR : 1);
                 nextLineNanos += Math.max(0, NanoClock.now() - nextLineNanos);
             }
@@ -96,11 +98,11 @@ final class DrillWatch {
         while (true) {
             try {
                 AdminClient.Answer answer = client.get(path);
-                JsonNode report = answer.json();
+                DrillReport report = answer.as(DrillReport.class);
                 seenNanos = NanoClock.now();
-                if (!report.path("complete").asBoolean()) {
+                if (!report.complete()) {
                     incompleteNanos = seenNanos;
-                } else if (!report.path("returning").asBoolean() || seenNanos - incompleteNanos > RETURN_NANOS) {
+                } else if (!report.returning() || seenNanos - incompleteNanos > RETURN_NANOS) {
                     return answer;
                 }
             } catch (CommandFailure failure) {

@@ -1,5 +1,10 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.report.AddressPoolReport;
+import io.millrace.proxy.control.report.GtmServiceReport;
+import io.millrace.proxy.control.report.GtmReporter.AddressPools;
+import io.millrace.proxy.control.report.GtmReporter.GtmServices;
+import io.millrace.proxy.control.admin.GtmRoutes.GtmOverrides;
 import io.millrace.proxy.cli.CtlCommand.Reason;
 import java.util.Locale;
 import java.util.Map;
@@ -87,9 +92,9 @@ final class GtmCommand {
             throws CommandFailure {
         AdminClient client = ctl().client();
         if (service == null) {
-            ctl().show(client.get("/gtm/services" + page.query()), list -> GtmTables.services(list, page.offset));
+            ctl().show(client.get("/gtm/services" + page.query()), GtmServices.class, list -> GtmTables.services(list, page.offset));
         } else {
-            ctl().show(client.get(AdminClient.path("gtm", "services", service)), GtmTables::service);
+            ctl().show(client.get(AdminClient.path("gtm", "services", service)), GtmServiceReport.class, GtmTables::service);
         }
     }
 
@@ -101,15 +106,15 @@ final class GtmCommand {
             throws CommandFailure {
         AdminClient client = ctl().client();
         if (pool == null) {
-            ctl().show(client.get("/gtm/pools" + page.query()), list -> GtmTables.pools(list, page.offset));
+            ctl().show(client.get("/gtm/pools" + page.query()), AddressPools.class, list -> GtmTables.pools(list, page.offset));
         } else {
-            ctl().show(client.get(AdminClient.path("gtm", "pools", pool)), GtmTables::pool);
+            ctl().show(client.get(AdminClient.path("gtm", "pools", pool)), AddressPoolReport.class, GtmTables::pool);
         }
     }
 
     @Command(description = "List the forced addresses and the pinned policies.")
     void overrides() throws CommandFailure {
-        ctl().show(ctl().client().get("/gtm/overrides"), GtmTables::overrides);
+        ctl().show(ctl().client().get("/gtm/overrides"), GtmOverrides.class, GtmTables::overrides);
     }
 
     @Command(description = "Force a target out of the answers, whatever its health check reports.")
@@ -164,7 +169,7 @@ final class GtmCommand {
 
     private void changeAddresses(String target, Map<String, Object> body) throws CommandFailure {
         AdminClient client = ctl().client();
-        ctl().show(client.post(path(target, client), body), list -> GtmTables.pools(list, 0));
+        ctl().show(client.post(path(target, client), body), AddressPools.class, list -> GtmTables.pools(list, 0));
     }
 
     /** A word with a dot or a colon is an address, unless a pool has that name. */
@@ -184,7 +189,7 @@ final class GtmCommand {
             body.put("policy", policies.policy);
         }
         String path = AdminClient.path("gtm", "services", policies.service) + action;
-        ctl().show(ctl().client().post(path, body), GtmTables::service);
+        ctl().show(ctl().client().post(path, body), GtmServiceReport.class, GtmTables::service);
     }
 
     private CtlCommand ctl() {

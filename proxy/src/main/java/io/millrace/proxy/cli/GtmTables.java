@@ -1,6 +1,23 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.GtmReport;
+import io.millrace.proxy.control.report.GtmOverrideReport;
+import io.millrace.gtm.answer.AddressStatus;
+import io.millrace.proxy.control.report.VoteReport;
+import io.millrace.proxy.control.report.ExplainReport;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.gtm.answer.PolicyStatus;
+import io.millrace.proxy.control.report.Condition;
+import io.millrace.gtm.model.PoolRole;
+import io.millrace.healthcheck.Health;
+import io.millrace.proxy.control.report.AddressPoolReport;
+import io.millrace.proxy.control.report.GtmServiceReport;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.AddressPoolReport.AddressReport;
+import io.millrace.proxy.control.report.GtmServiceReport.PolicyReport;
+import io.millrace.proxy.control.report.GtmReporter.AddressPools;
+import io.millrace.proxy.control.report.GtmReporter.GtmServices;
+import io.millrace.proxy.control.admin.GtmRoutes.GtmOverrides;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -14,57 +31,41 @@ final class GtmTables {
     private GtmTables() {}
 
     /** The line in {@code ctl status}. */
-    static Line summary(JsonNode gtm) {
-        return Line.plain("traffic manager on " + Words.list(gtm.path("addresses")) + "  services "
-                + gtm.path("services").asInt() + "  policies on backup "
-                + gtm.path("policiesOnBackup").asInt()
-                + " of " + gtm.path("policies").asInt() + "  queries "
-                + gtm.path("queries").asLong()
-                + "  rate-limited " + gtm.path("rateLimited").asLong());
+    static Line summary(GtmReport gtm) {
+        return Line.plain("traffic manager on " + Words.list(gtm.addresses()) + "  services "
+                + gtm.services() + "  policies on backup "
+                + gtm.policiesOnBackup()
+                + " of " + gtm.policies() + "  queries "
+                + gtm.queries()
+                + "  rate-limited " + gtm.rateLimited());
     }
 
-    /** Problems and overrides; none for a node without a traffic manager. */
-    static List<Line> findings(JsonNode gtm) {
-        List<Line> lines = new ArrayList<>();
-        for (JsonNode problem : gtm.path("problems")) {
-            lines.add(new Line(
-                    problem.path("critical").asBoolean() ? Tone.BAD : Tone.WARN,
-                    problem.path("summary").asText() + ": "
-                            + problem.path("detail").asText()));
-        }
-        for (JsonNode override : gtm.path("overrides")) {
-            lines.add(new Line(Tone.HAND, override.path("target").asText() + ": " + describe(override)));
-        }
-        return lines;
-    }
-
-    static List<Line> services(JsonNode page, int offset) {
+    static List<Line> services(GtmServices page, int offset) {
         return withPaging(
-                policyTable(page.path("services")), page.path("services").size(), page, offset);
+                policyTable(page.services()), page.services().size(), page.total(), offset);
     }
 
-    static List<Line> service(JsonNode service) {
+    static List<Line> service(GtmServiceReport service) {
         return policyTable(List.of(service));
     }
 
-    private static List<Line> policyTable(Iterable<JsonNode> services) {
+    private static List<Line> policyTable(List<GtmServiceReport> services) {
         TextTable table = new TextTable("SERVICE", "POLICY", "FROM", "ACTIVE", "ANSWERS", "STATE");
-        for (JsonNode service : services) {
-            String name = service.path("name").asText();
-            for (JsonNode policy : service.path("policies")) {
-                String active = policy.path("active").asText();
-                int sources = policy.path("sourceCount").asInt();
+        for (GtmServiceReport service : services) {
+            String name = service.name();
+            for (PolicyReport policy : service.policies()) {
+                int sources = policy.sourceCount();
                 table.add(
                         tone(policy),
                         name,
-                        policy.path("name").asText(),
-                        sources == 0 ? "anyone" : first(policy.path("from"), sources),
-                        active + ": " + poolList(policy, active),
-                        first(policy.path("answers"), policy.path("answerCount").asInt()),
+                        policy.name(),
+                        sources == 0 ? "anyone" : first(policy.from(), sources),
+                        Words.word(policy.active()) + ": " + activePools(policy),
+                        first(policy.answers(), policy.answerCount()),
                         state(policy));
             }
-            int omitted = service.path("policyCount").asInt()
-                    - service.path("policies").size();
+            int omitted = service.policyCount()
+                    - service.policies().size();
             if (omitted > 0) {
                 table.add(Tone.PLAIN, name, "and " + omitted + " more", "", "", "", "");
             }
@@ -72,71 +73,72 @@ final class GtmTables {
         return table.lines();
     }
 
-    private static String poolList(JsonNode policy, String role) {
-        JsonNode pools = policy.path(role + "Pools");
-        JsonNode weights = policy.path(role + "Weights");
+    private static String activePools(PolicyReport policy) {
+        boolean backup = policy.active() == PoolRole.BACKUP;
+        List<String> pools = backup ? policy.backupPools() : policy.defaultPools();
+        List<Integer> weights = backup ? policy.backupWeights() : policy.defaultWeights();
         List<String> weighted = new ArrayList<>();
         for (int i = 0; i < weights.size(); i++) {
-            weighted.add(pools.path(i).asText() + " (weight " + weights.path(i).asInt() + ")");
+            weighted.add(pools.get(i) + " (weight " + weights.get(i) + ")");
         }
         return weighted.isEmpty() ? Words.list(pools) : String.join(", ", weighted);
     }
 
-    private static Tone tone(JsonNode policy) {
-        if (!policy.path("available").asBoolean()) {
+    private static Tone tone(PolicyReport policy) {
+        if (!policy.available()) {
             return Tone.BAD;
         }
-        if (policy.has("override")) {
+        if (policy.override() != null) {
             return Tone.HAND;
         }
-        return policy.path("state").asText().equals("normal") ? Tone.PLAIN : Tone.WARN;
+        return policy.state() == PolicyStatus.Reason.NORMAL ? Tone.PLAIN : Tone.WARN;
     }
 
-    private static String state(JsonNode policy) {
-        String state = policy.path("state").asText();
-        if (policy.has("override")) {
-            return describe(policy.path("override"));
+    private static String state(PolicyReport policy) {
+        String state = Words.word(policy.state());
+        if (policy.override() != null) {
+            return policy.override().describe();
         }
-        String left = policy.has("failbackInMillis")
-                ? " (" + Words.lasting(policy.path("failbackInMillis").asLong()) + " left)"
+        String left = policy.failbackInMillis() != null
+                ? " (" + Words.lasting(policy.failbackInMillis()) + " left)"
                 : "";
-        return state.equals("normal")
+        return policy.state() == PolicyStatus.Reason.NORMAL
                 ? state
-                : state + ": " + policy.path("cause").asText() + left;
+                : state + ": " + policy.cause() + left;
     }
 
-    static List<Line> pools(JsonNode page, int offset) {
-        return withPaging(addressTable(page.path("pools")), page.path("pools").size(), page, offset);
+    static List<Line> pools(AddressPools page, int offset) {
+        return withPaging(addressTable(page.pools()), page.pools().size(), page.total(), offset);
     }
 
-    static List<Line> pool(JsonNode pool) {
+    static List<Line> pool(AddressPoolReport pool) {
         return addressTable(List.of(pool));
     }
 
-    private static List<Line> addressTable(Iterable<JsonNode> pools) {
+    private static List<Line> addressTable(List<AddressPoolReport> pools) {
         TextTable table = new TextTable("POOL", "POOL STATE", "ADDRESS", "WEIGHT", "HEALTH", "STATE");
-        for (JsonNode pool : pools) {
-            String name = pool.path("name").asText();
-            int count = pool.path("addressCount").asInt();
-            String poolState = (pool.path("available").asBoolean() ? "available (" : "unavailable (")
-                    + pool.path("availableAddresses").asInt() + " of " + count + ")";
-            for (JsonNode address : pool.path("addresses")) {
+        for (AddressPoolReport pool : pools) {
+            String name = pool.name();
+            int count = pool.addressCount();
+            String poolState = (pool.available() ? "available (" : "unavailable (")
+                    + pool.availableAddresses() + " of " + count + ")";
+            for (AddressReport address : pool.addresses()) {
                 Condition condition = condition(address);
                 table.add(
-                        condition.tone(),
+                        Tone.of(condition.severity()),
                         name,
                         poolState,
-                        address.path("address").asText(),
-                        address.path("weight").asInt(),
-                        address.path("health").asText(),
+                        address.address(),
+                        address.weight(),
+                        Words.word(address.health()),
                         condition.words());
             }
-            if (count > pool.path("addresses").size()) {
+            if (count > pool.addresses().size()) {
                 table.add(
                         Tone.PLAIN,
                         name,
                         poolState,
-                        "and " + (count - pool.path("addresses").size()) + " more",
+                        "and " + (count - pool.addresses().size()) + " more",
                         "",
                         "",
                         "");
@@ -145,98 +147,86 @@ final class GtmTables {
         return table.lines();
     }
 
-    private static Condition condition(JsonNode address) {
-        if (address.has("override")) {
-            return new Condition(Tone.HAND, describe(address.path("override")));
+    private static Condition condition(AddressReport address) {
+        if (address.override() != null) {
+            return new Condition(Severity.MANUAL, address.override().describe());
         }
-        String state = address.path("state").asText();
-        return switch (state) {
-            case "available" -> new Condition(Tone.PLAIN, state);
-            case "offline" -> new Condition(Tone.HAND, "offline: weight 0");
-            default ->
-                new Condition(
-                        state.equals("down") ? Tone.BAD : Tone.WARN,
-                        state + ": " + address.path("cause").asText());
-        };
+        AddressStatus.State state = address.state();
+        if (state == AddressStatus.State.AVAILABLE) {
+            return new Condition(null, "available");
+        }
+        if (state == AddressStatus.State.OFFLINE) {
+            return new Condition(Severity.MANUAL, "offline: weight 0");
+        }
+        return new Condition(
+                state == AddressStatus.State.DOWN ? Severity.CRITICAL : Severity.WARNING,
+                Words.word(state) + ": " + address.cause());
     }
 
-    static List<Line> overrides(JsonNode list) {
+    static List<Line> overrides(GtmOverrides list) {
         TextTable table = new TextTable("TARGET", "SINCE", "OVERRIDE");
-        for (JsonNode override : list.path("overrides")) {
+        for (GtmOverrideReport override : list.overrides()) {
             table.add(
                     Tone.HAND,
-                    override.path("target").asText(),
-                    Words.instant(override.path("at")),
-                    describe(override));
+                    override.target(),
+                    Words.instant(override.at()),
+                    override.describe());
         }
         return table.lines();
     }
 
-    private static String describe(JsonNode override) {
-        String reason = override.path("reason").asText();
-        return (override.has("service") ? "pinned to " : "forced ")
-                + override.path("state").asText()
-                + (override.has("until") ? ", until " + Words.instant(override.path("until")) : "")
-                + ", by " + override.path("by").asText() + (reason.isEmpty() ? "" : ": " + reason)
-                + Findings.where(override);
-    }
-
     /** The records as {@code dig} shows them, then the reasons. */
-    static List<Line> explanation(JsonNode explained) {
-        String name = explained.path("name").asText();
-        String type = explained.path("type").asText();
+    static List<Line> explanation(ExplainReport explained) {
+        String name = explained.name();
+        String type = explained.type();
         List<Line> lines = new ArrayList<>();
-        for (JsonNode answer : explained.path("answers")) {
+        for (String answer : explained.answers()) {
             lines.add(Line.plain(
-                    name + "  " + explained.path("ttlSeconds").asInt() + "  " + type + "  " + answer.asText()));
+                    name + "  " + explained.ttlSeconds() + "  " + type + "  " + answer));
         }
         if (lines.isEmpty()) {
             lines.add(Line.plain(name + " has no " + type + " record (NODATA)"));
         }
         lines.add(Line.plain(""));
-        explained.path("reasons").forEach(reason -> lines.add(Line.plain("- " + reason.asText())));
-        if (explained.path("candidates").size() > explained.path("answers").size()) {
-            lines.add(Line.plain("- answers are drawn from " + Words.list(explained.path("candidates"))));
+        explained.reasons().forEach(reason -> lines.add(Line.plain("- " + reason)));
+        if (explained.candidates().size() > explained.answers().size()) {
+            lines.add(Line.plain("- answers are drawn from " + Words.list(explained.candidates())));
         }
         lines.add(Line.plain("- the EDNS Client Subnet scope is /"
-                + explained.path("scopeBits").asInt()));
-        if (!explained.path("votes").isEmpty()) {
+                + explained.scopeBits()));
+        if (!explained.votes().isEmpty()) {
             lines.add(Line.plain(""));
-            lines.addAll(votes(explained.path("votes")));
+            lines.addAll(votes(explained.votes()));
         }
         return lines;
     }
 
-    private static List<Line> votes(JsonNode addresses) {
+    private static List<Line> votes(List<VoteReport> addresses) {
         TextTable table = new TextTable("POOL", "ADDRESS", "VERDICT", "VOTES");
-        for (JsonNode address : addresses) {
+        for (VoteReport address : addresses) {
             List<String> votes = new ArrayList<>();
-            for (JsonNode vote : address.path("nodes")) {
+            for (VoteReport.NodeVote vote : address.nodes()) {
                 votes.add(
-                        vote.path("node").asText() + ": " + vote.path("health").asText());
+                        vote.node() + ": " + Words.word(vote.health()));
             }
-            String verdict = address.path("verdict").asText();
             table.add(
-                    verdict.equals("down") ? Tone.BAD : Tone.PLAIN,
-                    address.path("pool").asText(),
-                    address.path("address").asText(),
-                    verdict,
+                    address.verdict() == Health.DOWN ? Tone.BAD : Tone.PLAIN,
+                    address.pool(),
+                    address.address(),
+                    Words.word(address.verdict()),
                     String.join(", ", votes));
         }
         return table.lines();
     }
 
-    private static String first(JsonNode texts, int total) {
-        List<String> shown = new ArrayList<>();
-        for (int i = 0; i < Math.min(MAX_IN_CELL, texts.size()); i++) {
-            shown.add(texts.path(i).asText());
-        }
+    private static String first(List<String> texts, int total) {
+        List<String> shown = texts.subList(0, Math.min(MAX_IN_CELL, texts.size()));
         return String.join(", ", shown) + (total > shown.size() ? " and " + (total - shown.size()) + " more" : "");
     }
 
-    private static List<Line> withPaging(List<Line> table, int shown, JsonNode page, int offset) {
+    private static List<Line> withPaging(List<Line> table, int shown, int total, int offset) {
         List<Line> lines = new ArrayList<>(table);
-        int rest = page.path("total").asInt() - offset - shown;
+        int rest = total - offset - shown;
         if (rest > 0) {
             lines.add(Line.plain("... and " + rest + " more (--offset " + (offset + shown) + " lists the next ones)"));
         }

@@ -26,11 +26,16 @@ record Line(Tone tone, String text) {
 
     /** At most {@code most} of some lines; the last one says how many are missing. */
     static List<Line> first(int most, List<Line> lines) {
-        if (lines.size() <= most) {
+        return first(most, lines, 0);
+    }
+
+    /** The same for lines of which some are {@code omitted} already. */
+    static List<Line> first(int most, List<Line> lines, int omitted) {
+        if (lines.size() <= most && omitted == 0) {
             return lines;
         }
-        List<Line> shown = new ArrayList<>(lines.subList(0, Math.max(0, most - 1)));
-        shown.add(plain("... and " + (lines.size() - shown.size()) + " more"));
+        List<Line> shown = new ArrayList<>(lines.subList(0, Math.min(lines.size(), Math.max(0, most - 1))));
+        shown.add(plain("... and " + (lines.size() + omitted - shown.size()) + " more"));
         return shown;
     }
 }

@@ -1,6 +1,16 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.control.report.BandwidthGroupReport;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.report.ConnectionReport;
+import io.millrace.proxy.control.report.EventReport;
+import io.millrace.proxy.control.report.Condition;
+import io.millrace.proxy.control.report.ListenerReport;
+import io.millrace.proxy.control.report.SessionsReport;
+import io.millrace.proxy.control.report.ClusterReport;
+import io.millrace.proxy.control.report.PoolReport;
+import io.millrace.proxy.control.report.ProblemList;
 import io.millrace.proxy.config.BitRate;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,92 +21,84 @@ final class Tables {
     private Tables() {}
 
     /** An endpoint with the name of its pool. */
-    record Member(String pool, JsonNode endpoint) {
+    record Member(String pool, EndpointReport endpoint) {
 
-        /** Those of a zone. */
-        static List<Member> of(String pool, JsonNode zone) {
-            List<Member> members = new ArrayList<>();
-            zone.path("endpoints").forEach(endpoint -> members.add(new Member(pool, endpoint)));
-            return members;
+        /** Some of one pool. */
+        static List<Member> of(String pool, List<EndpointReport> endpoints) {
+            return endpoints.stream().map(endpoint -> new Member(pool, endpoint)).toList();
         }
 
         /** Those of some pools. */
-        static List<Member> of(JsonNode pools) {
-            List<Member> members = new ArrayList<>();
-            pools.forEach(pool -> pool.path("zones")
-                    .forEach(zone -> members.addAll(of(pool.path("name").asText(), zone))));
-            return members;
+        static List<Member> of(List<PoolReport> pools) {
+            return pools.stream().flatMap(pool -> of(pool.name(), pool.endpoints()).stream()).toList();
         }
     }
 
-    static List<Line> listeners(JsonNode listeners) {
+    /** The problems of a node in at most {@code most} lines. */
+    static List<Line> problems(ProblemList problems, int most) {
+        List<Line> lines = problems.items().stream()
+                .map(problem -> new Line(Tone.of(problem.severity()), problem.text()))
+                .toList();
+        return lines.isEmpty() ? List.of(Line.plain("nothing is wrong")) : Line.first(most, lines, problems.omitted());
+    }
+
+    static List<Line> listeners(List<ListenerReport> listeners) {
         TextTable table =
                 new TextTable("LISTENER", "PROTOCOL", "ADDRESS", "OPEN", "ACCEPTED", "REQUESTS", "FAILED", "P99");
-        for (JsonNode listener : listeners) {
+        for (ListenerReport listener : listeners) {
             table.add(
                     Tone.PLAIN,
-                    listener.path("name").asText(),
-                    listener.path("protocol").asText(),
-                    Words.list(listener.path("addresses")),
-                    listener.path("open").asLong(),
-                    listener.path("accepted").asLong(),
-                    listener.path("exchanges").asLong(),
-                    listener.path("failures").asLong(),
-                    Words.millis(listener.at("/latency/p99Millis")));
+                    listener.name(),
+                    Words.word(listener.protocol()),
+                    Words.list(listener.addresses()),
+                    listener.open(),
+                    listener.accepted(),
+                    listener.exchanges(),
+                    listener.failures(),
+                    Words.p99(listener.latency()));
         }
         return table.lines();
     }
 
-    static List<Line> bandwidthGroups(JsonNode groups) {
+    static List<Line> bandwidthGroups(List<BandwidthGroupReport> groups) {
         TextTable table = new TextTable("BANDWIDTH GROUP", "RATE", "LISTENERS", "IN", "OUT", "THROTTLED", "DROPPED");
-        for (JsonNode group : groups) {
+        for (BandwidthGroupReport group : groups) {
             table.add(
                     Tone.PLAIN,
-                    group.path("name").asText(),
-                    BitRate.format(group.path("bitsPerSecond").asLong()),
-                    Words.list(group.path("listeners")),
-                    Words.bytes(group.path("bytesIn")),
-                    Words.bytes(group.path("bytesOut")),
-                    group.path("throttledIn").asLong()
-                            + group.path("throttledOut").asLong(),
-                    group.path("droppedDatagrams").asLong());
+                    group.name(),
+                    BitRate.format(group.bitsPerSecond()),
+                    Words.list(group.listeners()),
+                    Words.bytes(group.bytesIn()),
+                    Words.bytes(group.bytesOut()),
+                    group.throttledIn()
+                            + group.throttledOut(),
+                    group.droppedDatagrams());
         }
         return table.lines();
     }
 
-    static List<Line> pools(JsonNode pools) {
+    static List<Line> pools(List<PoolReport> pools) {
         TextTable table = new TextTable("POOL", "AVAILABLE", "TIERS", "P50", "P99", "UNSERVED", "STATE");
-        for (JsonNode pool : pools) {
+        for (PoolReport pool : pools) {
             Condition condition = Condition.ofPool(pool);
             table.add(
-                    condition.tone(),
-                    pool.path("name").asText(),
-                    available(pool),
+                    Tone.of(condition.severity()),
+                    pool.name(),
+                    pool.availability(),
                     tiers(pool),
-                    Words.millis(pool.at("/latency/p50Millis")),
-                    Words.millis(pool.at("/latency/p99Millis")),
-                    pool.path("unavailable").asLong(),
+                    pool.latency() == null ? "" : Words.millis(pool.latency().p50Millis()),
+                    Words.p99(pool.latency()),
+                    pool.unavailable(),
                     condition.words());
         }
         return table.worstFirst().lines();
     }
 
-    /** How many endpoints of a pool take new traffic, of how many. */
-    static String available(JsonNode pool) {
-        int available = 0;
-        int all = 0;
-        for (JsonNode zone : pool.path("zones")) {
-            available += zone.path("available").asInt();
-            all += zone.path("endpoints").size();
-        }
-        return available + " of " + all;
-    }
-
     /** The shares of a pool's tiers, the first one first. */
-    static String tiers(JsonNode pool) {
+    static String tiers(PoolReport pool) {
         List<String> shares = new ArrayList<>();
-        pool.path("tiers")
-                .forEach(tier -> shares.add(Words.percent(tier.path("share").asDouble())));
+        pool.tiers()
+                .forEach(tier -> shares.add(Words.percent(tier.share())));
         return String.join(" | ", shares);
     }
 
@@ -104,109 +106,102 @@ final class Tables {
         TextTable table = new TextTable(
                 "POOL", "ENDPOINT", "ZONE", "WEIGHT", "SHARE", "ACTIVE", "SERVED", "FAILED", "P99", "STATE");
         for (Member member : members) {
-            JsonNode endpoint = member.endpoint();
+            EndpointReport endpoint = member.endpoint();
             Condition condition = Condition.ofEndpoint(endpoint);
             table.add(
-                    condition.tone(),
+                    Tone.of(condition.severity()),
                     member.pool(),
-                    endpoint.path("name").asText(),
-                    endpoint.path("zone").asText(),
-                    endpoint.path("weight").asInt(),
-                    Words.percent(endpoint.path("share").asDouble()),
-                    endpoint.path("inFlight").asLong(),
-                    endpoint.path("exchanges").asLong(),
-                    failures(endpoint),
-                    Words.millis(endpoint.at("/latency/p99Millis")),
+                    endpoint.name(),
+                    endpoint.zone(),
+                    endpoint.weight(),
+                    Words.percent(endpoint.share()),
+                    endpoint.inFlight(),
+                    endpoint.exchanges(),
+                    endpoint.failures(),
+                    Words.p99(endpoint.latency()),
                     condition.words());
         }
         return table.worstFirst().lines();
     }
 
-    static long failures(JsonNode endpoint) {
-        return endpoint.path("gatewayFailures").asLong()
-                + endpoint.path("appFailures").asLong();
-    }
-
     /** An event in one line, so that one can follow another. */
-    static Line event(JsonNode event) {
+    static Line event(EventReport event) {
         List<String> causes = new ArrayList<>();
-        event.path("causes").forEach(cause -> causes.add(cause.path("words").asText()));
-        String text = Words.instant(event.path("at")) + "  "
-                + event.path("pool").asText() + "  "
-                + event.path("event").asText() + "  " + event.path("subject").asText() + "  "
-                + event.path("before").asText() + " -> " + event.path("after").asText()
-                + (event.has("drill") ? "  [drill]" : "");
+        event.causes().forEach(cause -> causes.add(cause.words()));
+        String text = Words.instant(event.at()) + "  "
+                + event.pool() + "  "
+                + event.event() + "  " + event.subject() + "  "
+                + event.before() + " -> " + event.after()
+                + (event.drill() != null ? "  [drill]" : "");
         return new Line(
-                event.path("trouble").asBoolean() ? Tone.BAD : Tone.PLAIN,
+                event.trouble() ? Tone.BAD : Tone.PLAIN,
                 causes.isEmpty() ? text : text + "  (" + String.join("; ", causes) + ")");
     }
 
-    static List<Line> events(JsonNode events) {
-        List<Line> lines = new ArrayList<>();
-        events.forEach(event -> lines.add(event(event)));
-        return lines;
+    static List<Line> events(List<EventReport> events) {
+        return events.stream().map(Tables::event).toList();
     }
 
-    static List<Line> sessions(JsonNode tables) {
+    static List<Line> sessions(List<SessionsReport> tables) {
         TextTable table = new TextTable("POOL", "BY", "SESSIONS", "LIMIT", "EVICTED", "MEMORY");
-        for (JsonNode each : tables) {
+        for (SessionsReport each : tables) {
             table.add(
-                    each.path("evicted").asLong() > 0 ? Tone.WARN : Tone.PLAIN,
-                    each.path("pool").asText(),
-                    each.path("on").asText(),
-                    each.path("sessions").asLong(),
-                    each.path("limit").asLong(),
-                    each.path("evicted").asLong(),
-                    Words.bytes(each.path("memoryBytes")));
+                    each.evicted() > 0 ? Tone.WARN : Tone.PLAIN,
+                    each.pool(),
+                    Words.word(each.on()),
+                    each.sessions(),
+                    each.limit(),
+                    each.evicted(),
+                    Words.bytes(each.memoryBytes()));
         }
         return table.worstFirst().lines();
     }
 
-    static List<Line> cluster(JsonNode cluster) {
-        boolean ready = cluster.path("ready").asBoolean();
+    static List<Line> cluster(ClusterReport cluster) {
+        boolean ready = cluster.ready();
         TextTable table = new TextTable("NODE", "READY", "LAG", "DIFFERED", "LINK");
-        for (JsonNode peer : cluster.path("peers")) {
-            boolean peerReady = peer.path("ready").asBoolean();
-            boolean relayed = !peer.path("via").isEmpty();
+        for (ClusterReport.PeerReport peer : cluster.peers()) {
+            boolean peerReady = peer.ready();
+            boolean relayed = !peer.via().isEmpty();
             table.add(
                     peerReady && !relayed ? Tone.PLAIN : Tone.WARN,
-                    peer.path("name").asText(),
+                    peer.name(),
                     peerReady ? "yes" : "no",
-                    peer.path("lag").asLong(),
-                    peer.path("differences").asText(),
-                    relayed ? "relayed through " + Words.list(peer.path("via")) : "direct");
+                    peer.lag(),
+                    peer.differences(),
+                    relayed ? "relayed through " + Words.list(peer.via()) : "direct");
         }
-        for (JsonNode name : cluster.path("unreachable")) {
-            table.add(Tone.BAD, name.asText(), "", "", "", "unreachable");
+        for (String name : cluster.unreachable()) {
+            table.add(Tone.BAD, name, "", "", "", "unreachable");
         }
         TextTable digests = new TextTable("SESSIONS OF", "DIGEST");
-        for (JsonNode each : cluster.path("digests")) {
+        for (ClusterReport.DigestReport each : cluster.digests()) {
             digests.add(
-                    Tone.PLAIN, each.path("pool").asText(), each.path("digest").asText());
+                    Tone.PLAIN, each.pool(), each.digest());
         }
         List<Line> lines = new ArrayList<>();
         lines.add(new Line(
                 ready ? Tone.PLAIN : Tone.BAD,
-                "cluster " + cluster.path("name").asText() + ": this node is " + (ready ? "" : "not ") + "ready: "
-                        + cluster.path("reason").asText()));
-        lines.add(Line.plain("members: " + Words.list(cluster.path("members"))));
+                "cluster " + cluster.name() + ": this node is " + (ready ? "" : "not ") + "ready: "
+                        + cluster.reason()));
+        lines.add(Line.plain("members: " + Words.list(cluster.members())));
         lines.addAll(table.worstFirst().lines());
         lines.add(Line.plain(""));
         lines.addAll(digests.lines());
         return lines;
     }
 
-    static List<Line> connections(JsonNode connections) {
+    static List<Line> connections(List<ConnectionReport> connections) {
         TextTable table = new TextTable("CLIENT", "LISTENER", "ENDPOINT", "AGE", "RECEIVED", "SENT");
-        for (JsonNode each : connections) {
+        for (ConnectionReport each : connections) {
             table.add(
                     Tone.PLAIN,
-                    each.path("client").asText(),
-                    each.path("listener").asText(),
-                    each.path("endpoint").asText(),
-                    Words.lasting(each.path("ageMillis").asLong()),
-                    Words.bytes(each.path("receivedBytes")),
-                    Words.bytes(each.path("sentBytes")));
+                    each.client(),
+                    each.listener(),
+                    each.endpoint(),
+                    Words.lasting(each.ageMillis()),
+                    Words.bytes(each.receivedBytes()),
+                    Words.bytes(each.sentBytes()));
         }
         return table.lines();
     }

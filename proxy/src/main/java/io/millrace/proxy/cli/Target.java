@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.config.Nearest;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,12 +34,11 @@ record Target(Kind kind, String pool, String path) {
      * What {@code words} means: {@code pool/endpoint}, {@code pool/zone}, {@code zone}, or an endpoint alone where one pool has it.
      *
      * @param pools as the admin API tells them
-     * @param links likewise; {@code link:NAME} always means a link, and its name alone does unless a zone has the same
+     * @param links their names; {@code link:NAME} always means a link, and its name alone does unless a zone has the same
      */
-    static Target of(String words, JsonNode pools, JsonNode links) throws CommandFailure {
+    static Target of(String words, List<PoolReport> pools, List<String> links) throws CommandFailure {
         Map<String, Set<Target>> known = known(pools);
-        links.forEach(link -> known.putIfAbsent(
-                link.path("name").asText(), Set.of(link(link.path("name").asText()))));
+        links.forEach(name -> known.putIfAbsent(name, Set.of(link(name))));
         Matcher explicit = LINK.matcher(words);
         if (!known.containsKey(words) && explicit.matches()) {
             return link(explicit.group(1));
@@ -66,16 +66,16 @@ record Target(Kind kind, String pool, String path) {
         return new Target(Kind.LINK, "", AdminClient.path("links", name));
     }
 
-    private static Map<String, Set<Target>> known(JsonNode pools) {
+    private static Map<String, Set<Target>> known(List<PoolReport> pools) {
         Map<String, Set<Target>> known = new LinkedHashMap<>();
-        for (JsonNode pool : pools) {
-            String poolName = pool.path("name").asText();
-            for (JsonNode zone : pool.path("zones")) {
-                String zoneName = zone.path("name").asText();
+        for (PoolReport pool : pools) {
+            String poolName = pool.name();
+            for (PoolReport.ZoneReport zone : pool.zones()) {
+                String zoneName = zone.name();
                 add(known, poolName + "/" + zoneName, Kind.ZONE, poolName, "pools", poolName, "zones", zoneName);
                 add(known, zoneName, Kind.ZONE, "", "zones", zoneName);
-                for (JsonNode endpoint : zone.path("endpoints")) {
-                    String name = endpoint.path("name").asText();
+                for (EndpointReport endpoint : zone.endpoints()) {
+                    String name = endpoint.name();
                     add(known, poolName + "/" + name, Kind.ENDPOINT, poolName, "pools", poolName, "endpoints", name);
                     add(known, name, Kind.ENDPOINT, poolName, "pools", poolName, "endpoints", name);
                 }

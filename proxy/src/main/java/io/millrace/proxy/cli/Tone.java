@@ -1,5 +1,8 @@
 package io.millrace.proxy.cli;
 
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+
 /** How much a line matters to an operator, the worst first. */
 enum Tone {
     /** Clients suffer, or something is down. */
@@ -14,6 +17,17 @@ enum Tone {
 
     Tone(String colour) {
         this.colour = colour;
+    }
+
+    static Tone of(@Nullable Severity severityOrNull) {
+        if (severityOrNull == null) {
+            return PLAIN;
+        }
+        return switch (severityOrNull) {
+            case CRITICAL -> BAD;
+            case WARNING, RECOVERING -> WARN;
+            case MANUAL -> HAND;
+        };
     }
 
     /** A harmless text in the colour of this tone. */

@@ -1,6 +1,6 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.StatusReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -47,10 +47,10 @@ final class TopCommand implements Callable<Integer> {
             tell(client, out);
             return ExitCode.FINE;
         }
-        JsonNode first = client.get("/status").json();
+        StatusReport first = client.status();
         if (once || !Screen.isTerminal()) {
             isOverInASecond();
-            Screen.print(new TopPicture(first, client.get("/status").json()).lines(ALL_LINES), out);
+            Screen.print(new TopPicture(first, client.status()).lines(ALL_LINES), out);
             return ExitCode.FINE;
         }
         try (Terminal terminal = new Terminal(out, quit)) {
@@ -73,14 +73,14 @@ final class TopCommand implements Callable<Integer> {
     }
 
     /** A node that does not answer is asked again, below its last picture's first line. */
-    private void watch(AdminClient client, JsonNode first, Terminal terminal) throws IOException, InterruptedException {
-        JsonNode before = first;
-        JsonNode now = first;
+    private void watch(AdminClient client, StatusReport first, Terminal terminal) throws IOException, InterruptedException {
+        StatusReport before = first;
+        StatusReport now = first;
         do {
             Terminal.Size size = terminal.size();
             List<Line> lines = new ArrayList<>();
             try {
-                JsonNode next = client.get("/status").json();
+                StatusReport next = client.status();
                 before = now;
                 now = next;
             } catch (CommandFailure silent) {

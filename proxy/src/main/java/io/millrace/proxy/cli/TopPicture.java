@@ -1,6 +1,11 @@
 package io.millrace.proxy.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.control.report.NodeReport;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.report.Condition;
+import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.cli.Tables.Member;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,40 +21,39 @@ final class TopPicture {
     /** Between answers that are closer, a rate would be chance. */
     private static final double SHORTEST_SECONDS = 0.2;
 
-    private final JsonNode now;
+    private final StatusReport now;
     private final double seconds;
-    private final Map<String, JsonNode> before = new HashMap<>();
+    private final Map<String, EndpointReport> before = new HashMap<>();
 
-    TopPicture(JsonNode before, JsonNode now) {
+    TopPicture(StatusReport before, StatusReport now) {
         this.now = now;
         this.seconds =
-                (now.path("uptimeMillis").asLong() - before.path("uptimeMillis").asLong()) / 1000.0;
-        Member.of(before.path("pools")).forEach(member -> this.before.put(key(member), member.endpoint()));
+                (now.uptimeMillis() - before.uptimeMillis()) / 1000.0;
+        Member.of(before.pools()).forEach(member -> this.before.put(key(member), member.endpoint()));
     }
 
     private static String key(Member member) {
-        return member.pool() + "/" + member.endpoint().path("zone").asText() + "/"
-                + member.endpoint().path("name").asText();
+        return member.pool() + "/" + member.endpoint().zone() + "/"
+                + member.endpoint().name();
     }
 
     /** Who tells this, since when it runs, and how many clients it has. */
-    static Line title(JsonNode status) {
-        JsonNode node = status.path("node");
-        return Line.plain(node.path("name").asText() + "  Millrace "
-                + node.path("version").asText() + "  up "
-                + Words.lasting(status.path("uptimeMillis").asLong()) + "  connections "
-                + node.path("connections").asLong() + " of "
-                + node.path("connectionLimit").asLong());
+    static Line title(StatusReport status) {
+        NodeReport node = status.node();
+        return Line.plain(node.name() + "  Millrace "
+                + node.version() + "  up "
+                + Words.lasting(status.uptimeMillis()) + "  connections "
+                + node.connections() + " of "
+                + node.connectionLimit());
     }
 
     /** The picture in at most {@code height} lines, of which each part gets some. */
     List<Line> lines(int height) {
-        List<Line> findings = Findings.of(now);
-        List<Line> events = Tables.events(now.path("events"));
+        List<Line> events = Tables.events(now.events());
         List<Line> latest = events.subList(Math.max(0, events.size() - Math.min(EVENTS, height / 5)), events.size());
         List<Line> lines = new ArrayList<>();
         lines.add(title(now));
-        lines.addAll(findings.isEmpty() ? List.of(Line.plain("nothing is wrong")) : Line.first(height / 4, findings));
+        lines.addAll(Tables.problems(now.problems(), height / 4));
         lines.add(Line.plain(""));
         int left = height - lines.size() - latest.size() - 2;
         List<Line> pools = Line.first(Math.max(2, left / 2), pools());
@@ -65,19 +69,18 @@ final class TopPicture {
 
     private List<Line> pools() {
         TextTable table = new TextTable("POOL", "PER SECOND", "FAILED", "P99", "AVAILABLE", "TIERS", "STATE");
-        for (JsonNode pool : now.path("pools")) {
-            List<Member> members =
-                    Member.of(AdminClient.MAPPER.createArrayNode().add(pool));
+        for (PoolReport pool : now.pools()) {
+            List<Member> members = Member.of(List.of(pool));
             long served = members.stream().mapToLong(this::served).sum();
             long failed = members.stream().mapToLong(this::failed).sum();
             Condition condition = Condition.ofPool(pool);
             table.add(
-                    condition.tone(),
-                    pool.path("name").asText(),
+                    Tone.of(condition.severity()),
+                    pool.name(),
                     rate(served),
                     rate(failed),
-                    Words.millis(pool.at("/latency/p99Millis")),
-                    Tables.available(pool),
+                    Words.p99(pool.latency()),
+                    pool.availability(),
                     Tables.tiers(pool),
                     condition.words());
         }
@@ -86,31 +89,31 @@ final class TopPicture {
 
     private List<Line> endpoints() {
         TextTable table = new TextTable("ENDPOINT", "PER SECOND", "FAILED", "P99", "ACTIVE", "SHARE", "STATE");
-        for (Member member : Member.of(now.path("pools"))) {
-            JsonNode endpoint = member.endpoint();
+        for (Member member : Member.of(now.pools())) {
+            EndpointReport endpoint = member.endpoint();
             Condition condition = Condition.ofEndpoint(endpoint);
             table.add(
-                    condition.tone(),
-                    member.pool() + "/" + endpoint.path("name").asText(),
+                    Tone.of(condition.severity()),
+                    member.pool() + "/" + endpoint.name(),
                     rate(served(member)),
                     rate(failed(member)),
-                    Words.millis(endpoint.at("/latency/p99Millis")),
-                    endpoint.path("inFlight").asLong(),
-                    Words.percent(endpoint.path("share").asDouble()),
+                    Words.p99(endpoint.latency()),
+                    endpoint.inFlight(),
+                    Words.percent(endpoint.share()),
                     condition.words());
         }
         return table.worstFirst().lines();
     }
 
     private long served(Member member) {
-        JsonNode earlier = before.getOrDefault(key(member), member.endpoint());
-        return member.endpoint().path("exchanges").asLong()
-                - earlier.path("exchanges").asLong();
+        EndpointReport earlier = before.getOrDefault(key(member), member.endpoint());
+        return member.endpoint().exchanges()
+                - earlier.exchanges();
     }
 
     private long failed(Member member) {
-        JsonNode earlier = before.getOrDefault(key(member), member.endpoint());
-        return Tables.failures(member.endpoint()) - Tables.failures(earlier);
+        EndpointReport earlier = before.getOrDefault(key(member), member.endpoint());
+        return member.endpoint().failures() - earlier.failures();
     }
 
     /** A dash where there is none, as when the node was started anew between the two answers. */

@@ -2,24 +2,23 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
+import io.millrace.proxy.control.report.StatusReport;
 import org.junit.jupiter.api.Test;
 
 class ClusterLinksTest {
 
-    private static JsonNode status() throws IOException {
-        return AdminClient.MAPPER.readTree("""
+    private static StatusReport status() throws CommandFailure {
+        return AdminClient.status(new AdminClient.Answer(200, """
                 {"node": {"readiness": {"ready": true}},
                  "cluster": {"ready": true, "unreachable": ["lb-5"], "peers": [
                    {"name": "lb-2", "link": "direct", "via": [], "ready": true},
                    {"name": "lb-4", "link": "relayed", "via": ["lb-2", "lb-3"], "ready": true}]}}
-                """);
+                """));
     }
 
     @Test
-    void theTableShowsTheLinkToEachPeer() throws IOException {
-        assertThat(Tables.cluster(status().path("cluster")))
+    void theTableShowsTheLinkToEachPeer() throws CommandFailure {
+        assertThat(Tables.cluster(status().cluster()))
                 .map(Line::text)
                 .anyMatch(line -> line.matches("lb-2 .* direct"))
                 .anyMatch(line -> line.matches("lb-4 .* relayed through lb-2, lb-3"))
@@ -27,8 +26,8 @@ class ClusterLinksTest {
     }
 
     @Test
-    void linksThatAreDownAreProblems() throws IOException {
-        assertThat(Findings.of(status()))
+    void linksThatAreDownAreProblems() throws CommandFailure {
+        assertThat(Tables.problems(status().problems(), 20))
                 .map(Line::text)
                 .containsExactly("cluster node lb-5 is unreachable", "cluster node lb-4 is relayed through lb-2, lb-3");
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the admin work thread, which does not wait for the receivers. Limits: one test at a time.
  */
 @NullMarked
-final class AlarmTests {
+public final class AlarmTests {
 
     private static final Logger LOG = LoggerFactory.getLogger(AlarmTests.class);
 
@@ -29,10 +29,10 @@ final class AlarmTests {
             String alarm) {}
 
     /** The outcomes, in the order of the configuration. */
-    record AlarmOutcomes(List<AlarmOutcome> alarms) {}
+    public record AlarmOutcomes(List<AlarmOutcome> alarms) {}
 
     /** The outcome for one receiver. */
-    record AlarmOutcome(
+    public record AlarmOutcome(
             String alarm,
             boolean delivered,
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that list and return the reports of drills. */
 @NullMarked
-final class DrillReportRoutes {
+public final class DrillReportRoutes {
     private static final String LATEST = "latest";
 
     private enum Format {
@@ -28,14 +28,14 @@ final class DrillReportRoutes {
     }
 
     /** The recent reports. */
-    record ReportList(
+    public record ReportList(
             @JsonPropertyDescription("Newest first") List<ReportEntry> reports,
 
             @JsonPropertyDescription("Stored reports that were skipped, and failed writes")
             List<String> problems) {}
 
     /** One line of the list. */
-    record ReportEntry(
+    public record ReportEntry(
             String id,
             String name,
             Instant startedAt,

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** The admin routes that preview, start, show and stop drills. Threading: an admin work thread. */
 @NullMarked
-final class DrillRoutes {
+public final class DrillRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrillRoutes.class);
 
@@ -63,7 +63,7 @@ final class DrillRoutes {
             @JsonPropertyDescription(REASON) @Nullable String reason) {}
 
     /** What a plan would do. */
-    record DrillPreview(
+    public record DrillPreview(
             String name,
             List<String> targets,
             DrillPlan.Depth depth,
@@ -87,17 +87,17 @@ final class DrillRoutes {
             List<String> text) {}
 
     /** A node that would report unready. */
-    record NodeTakeover(
+    public record NodeTakeover(
             String name,
 
             @JsonPropertyDescription("The ready nodes that serve the same virtual addresses")
             List<String> survivors) {}
 
     /** A drill that was started or stopped. */
-    record DrillChange(DrillStatus drill, DeliveryReport delivery) {}
+    public record DrillChange(DrillStatus drill, DeliveryReport delivery) {}
 
     /** The drills of this process. */
-    record CurrentDrill(
+    public record CurrentDrill(
             @JsonPropertyDescription("Missing if no drill runs") @Nullable
             DrillStatus running,
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The routes that show the traffic manager. {@link GtmOverrideRoutes} has those that change it. */
 @NullMarked
-final class GtmRoutes {
+public final class GtmRoutes {
 
     private static final int DEFAULT_PAGE = 100;
     private static final int MAX_PAGE = 1000;
@@ -35,7 +35,7 @@ final class GtmRoutes {
             "limit", "Maximum number of entries; 0..1000, default 100");
 
     /** The overrides of the traffic manager, oldest first. */
-    record GtmOverrides(List<GtmOverrideReport> overrides) {}
+    public record GtmOverrides(List<GtmOverrideReport> overrides) {}
 
     private final Node node;
 

@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /** The routes that show and drain links. */
 @NullMarked
-final class LinkRoutes {
+public final class LinkRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkRoutes.class);
 
     /** All links. */
-    record LinkList(List<LinkReport> links) {}
+    public record LinkList(List<LinkReport> links) {}
 
     /** A request to drain a link, or to undo that. */
     record LinkChange(
@@ -44,7 +44,7 @@ final class LinkRoutes {
             implements Scoped {}
 
     /** A link after a change. */
-    record ChangedLink(
+    public record ChangedLink(
             @JsonPropertyDescription("Missing if a reload has removed it") @Nullable
             LinkReport link,
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** The routes that show and change the log level. */
 @NullMarked
-final class LogLevelRoutes {
+public final class LogLevelRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(LogLevelRoutes.class);
 
     private static final String RESET = "reset";
@@ -20,7 +20,7 @@ final class LogLevelRoutes {
     private LogLevelRoutes() {}
 
     /** The active log level. */
-    record LogLevelReport(
+    public record LogLevelReport(
             LogConfig.Level level,
 
             @JsonPropertyDescription("An override wins over the flag, which wins over the configuration")

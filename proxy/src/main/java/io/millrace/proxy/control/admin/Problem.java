@@ -3,7 +3,7 @@ package io.millrace.proxy.control.admin;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** A request that is not done, with the status and the words that say so. Spec: RFC 9457 gives the answer its form. */
-final class Problem extends Exception {
+public final class Problem extends Exception {
 
     private static final long serialVersionUID = 1L;
 
@@ -19,7 +19,7 @@ final class Problem extends Exception {
     }
 
     /** The answer's body. */
-    record Text(String title, int status, String detail) {}
+    public record Text(String title, int status, String detail) {}
 
     Text text() {
         return new Text(status.reasonPhrase(), status.code(), getMessage());

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** All that may be asked of a node, and what is done then. Threading: one that may wait, but for routes that are for all. */
-final class Service {
+public final class Service {
 
     private static final Logger LOG = LoggerFactory.getLogger(Service.class);
 
@@ -63,29 +63,29 @@ final class Service {
     }
 
     /** Pools in the order of the configuration. */
-    record Pools(List<PoolReport> pools) {}
+    public record Pools(List<PoolReport> pools) {}
 
     /** The zones of one name, with the pools that they belong to. */
-    record ZoneInPools(List<ZoneInPool> pools) {}
+    public record ZoneInPools(List<ZoneInPool> pools) {}
 
     /** A zone of a pool. */
-    record ZoneInPool(String pool, ZoneReport zone) {}
+    public record ZoneInPool(String pool, ZoneReport zone) {}
 
     /** Events, oldest first. */
-    record Events(List<EventReport> events) {}
+    public record Events(List<EventReport> events) {}
 
     /** Client connections. */
-    record Connections(
+    public record Connections(
             @JsonPropertyDescription("Total count, including those not shown")
             int open,
 
             List<ConnectionReport> connections) {}
 
     /** Tables of sessions. */
-    record Sessions(List<SessionsReport> tables) {}
+    public record Sessions(List<SessionsReport> tables) {}
 
     /** The session of one client. */
-    record ClientSession(
+    public record ClientSession(
             String pool,
             String client,
 

@@ -1,5 +1,7 @@
 package io.millrace.proxy.control.report;
 
+import java.util.stream.IntStream;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.feature.capacity.CapacityCheck;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
@@ -23,5 +25,13 @@ public record CapacitySummary(
                 : new CapacitySummary(
                         check.carried(),
                         check.problems().stream().limit(MAX_FINDINGS).toList());
+    }
+
+    public static List<ProblemReport> listProblems(@Nullable CapacitySummary capacity) {
+        List<String> findings = capacity == null ? List.of() : capacity.findings();
+        // The texts have loads in them, which change.
+        return IntStream.range(0, findings.size())
+                .mapToObj(i -> ProblemReport.of("capacity " + i, Severity.WARNING, findings.get(i)))
+                .toList();
     }
 }

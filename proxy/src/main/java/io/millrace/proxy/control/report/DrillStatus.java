@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.report;
 
+import io.millrace.proxy.control.report.ProblemReport.Severity;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.feature.drill.Drill;
@@ -97,6 +98,26 @@ public record DrillStatus(
                 state.alarm(),
                 end,
                 end == null ? node.drillReports().progress(drill.id()) : null);
+    }
+
+    /** What the drill fails, and who started it. */
+    public String describe() {
+        return "drill " + name + " (" + id + ") fails " + Words.list(targets)
+                + (endsAt != null ? " until " + Words.instant(endsAt) : " until it is stopped")
+                + ", depth " + Words.word(depth) + (forced ? ", forced by " : ", by ") + by + " on node " + node
+                + (reason.isEmpty() ? "" : ": " + reason);
+    }
+
+    public static List<ProblemReport> listProblems(@Nullable DrillStatus running) {
+        if (running == null) {
+            return List.of();
+        }
+        ProblemReport title = ProblemReport.of(Severity.MANUAL, running.describe());
+        return running.alarm() == null
+                ? List.of(title)
+                : List.of(
+                        title,
+                        ProblemReport.of("hold", Severity.CRITICAL, "the hold continues, although " + running.alarm()));
     }
 
     private static long seconds(Instant from, Instant to) {

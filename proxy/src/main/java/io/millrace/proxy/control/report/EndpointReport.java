@@ -74,6 +74,10 @@ public record EndpointReport(
         @JsonPropertyDescription("Missing if the endpoint has no health check")
         ProbeReport probe) {
 
+    public long failures() {
+        return gatewayFailures + appFailures;
+    }
+
     /** The latest probe of an endpoint. */
     public record ProbeReport(
             @JsonPropertyDescription("Missing before the first check")

@@ -71,4 +71,10 @@ public record GtmOverrideReport(
     static @Nullable GtmOverrideReport ofNullable(@Nullable TrafficOverride override) {
         return override == null ? null : of(override);
     }
+
+    /** The setting, who made it and why. */
+    public String describe() {
+        return (service != null ? "pinned to " : "forced ") + Words.word(state) + Words.whoAndWhy(until, by, reason)
+                + Words.where(scope, node);
+    }
 }

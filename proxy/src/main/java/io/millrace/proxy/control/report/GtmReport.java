@@ -1,5 +1,8 @@
 package io.millrace.proxy.control.report;
 
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -29,4 +32,21 @@ public record GtmReport(
 
     /** Something that needs an operator's attention. */
     public record GtmProblem(boolean critical, String summary, String detail) {}
+
+    /** Problems and overrides, for the node's list. */
+    public static List<ProblemReport> listProblems(@Nullable GtmReport gtm) {
+        if (gtm == null) {
+            return List.of();
+        }
+        List<ProblemReport> found = new ArrayList<>();
+        for (GtmProblem problem : gtm.problems()) {
+            Severity severity = problem.critical() ? Severity.CRITICAL : Severity.WARNING;
+            found.add(ProblemReport.of(problem.summary(), severity, problem.summary() + ": " + problem.detail()));
+        }
+        for (GtmOverrideReport override : gtm.overrides()) {
+            found.add(ProblemReport.of(Severity.MANUAL, override.target() + ": " + override.describe())
+                    .offering("restore-gtm", null, null, override.target()));
+        }
+        return found;
+    }
 }

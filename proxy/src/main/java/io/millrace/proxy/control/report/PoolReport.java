@@ -32,7 +32,22 @@ public record PoolReport(
         @JsonPropertyDescription("Requests retried") long replays,
 
         @JsonPropertyDescription("Missing if there was no response in the last minute")
-        LatencyReport latency) {
+        LatencyReport latency,
+
+        @JsonPropertyDescription(
+                "Share of the traffic that failed in the last seconds, in percent. It is measured between reports,"
+                        + " so it is missing without traffic since another report of the last minute")
+        Double failedPercent) {
+
+    /** Those of all zones. */
+    public List<EndpointReport> endpoints() {
+        return zones.stream().flatMap(zone -> zone.endpoints().stream()).toList();
+    }
+
+    /** How many endpoints take new traffic, of how many. */
+    public String availability() {
+        return zones.stream().mapToInt(ZoneReport::available).sum() + " of " + endpoints().size();
+    }
 
     /** Zones of one failover priority. */
     public record TierReport(

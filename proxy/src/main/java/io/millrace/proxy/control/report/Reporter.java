@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.report;
 
+import java.util.function.ToLongFunction;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.MemberStatus;
@@ -49,6 +50,7 @@ public final class Reporter {
 
     private final Node node;
     private final Reloads reloads;
+    private final RecentFailures failures = new RecentFailures();
     private final long startedNanos = NanoClock.now();
 
     public Reporter(Node node, Reloads reloads) {
@@ -80,7 +82,8 @@ public final class Reporter {
                 gtm == null ? null : new GtmReporter(gtm).summary(),
                 DrillStatus.running(node),
                 CapacitySummary.of(node.capacity().latest()),
-                ReloadReport.ofOrNull(reloads.lastOrNull()));
+                ReloadReport.ofOrNull(reloads.lastOrNull()),
+                null).withProblems();
     }
 
     private List<String> blockedChecks(ActiveGtm gtmOrNull) {
@@ -182,6 +185,10 @@ public final class Reporter {
             status.members().forEach(member -> members.put(member.plan().name(), member));
         }
         PoolConfig config = pool.config();
+        List<ZoneReport> zones = config.zones().stream()
+                .map(zone -> zone(zone, pool, members, figures))
+                .toList();
+        long unavailable = pool.counters().unavailable().sum();
         return new PoolReport(
                 pool.name(),
                 config.balance(),
@@ -189,13 +196,20 @@ public final class Reporter {
                 status != null && status.heldBack(),
                 status != null && status.mayFailBack(),
                 tiers(pool, status),
-                config.zones().stream()
-                        .map(zone -> zone(zone, pool, members, figures))
-                        .toList(),
-                pool.counters().unavailable().sum(),
+                zones,
+                unavailable,
                 pool.counters().connectFailovers().sum(),
                 pool.counters().replays().sum(),
-                LatencyReport.ofOrNull(figures.pool(pool.name())));
+                LatencyReport.ofOrNull(figures.pool(pool.name())),
+                failures.percent(
+                        pool.name(),
+                        unavailable + sum(zones, EndpointReport::exchanges),
+                        unavailable + sum(zones, EndpointReport::failures),
+                        NanoClock.now()));
+    }
+
+    private static long sum(List<ZoneReport> zones, ToLongFunction<EndpointReport> counter) {
+        return zones.stream().flatMap(zone -> zone.endpoints().stream()).mapToLong(counter).sum();
     }
 
     private static List<TierReport> tiers(Pool pool, PoolStatus status) {

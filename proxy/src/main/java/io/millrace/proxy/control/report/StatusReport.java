@@ -53,4 +53,32 @@ public record StatusReport(
         CapacitySummary capacity,
 
         @JsonPropertyDescription("Missing before the first reload")
-        ReloadReport lastReload) {}
+        ReloadReport lastReload,
+
+        @JsonPropertyDescription("What an operator has to know now; missing in older releases")
+        ProblemList problems) {
+
+    /** This report with the problems that follow from its other members. */
+    public StatusReport withProblems() {
+        return new StatusReport(
+                at,
+                uptimeMillis,
+                node,
+                listeners,
+                pools,
+                blockedChecks,
+                bandwidthGroups,
+                links,
+                overrides,
+                holds,
+                state,
+                events,
+                sessions,
+                cluster,
+                gtm,
+                drill,
+                capacity,
+                lastReload,
+                ProblemList.of(this));
+    }
+}

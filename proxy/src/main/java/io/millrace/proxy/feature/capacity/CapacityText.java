@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.capacity.CapacityCheck.SingleLoss;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
@@ -43,7 +44,7 @@ public final class CapacityText {
     }
 
     private static void addLoss(SingleLoss loss, List<List<String>> rows) {
-        String carried = loss.carried().name().toLowerCase(Locale.ROOT);
+        String carried = Words.word(loss.carried());
         if (loss.survivors().isEmpty()) {
             rows.add(List.of(loss.name(), carried, "none"));
         }

@@ -122,7 +122,7 @@ class ConsoleIT {
         one.refuse();
         two.refuse();
         browser.await("document.querySelector('.channel').textContent.match(/zone-b 100.*backup/)");
-        browser.await("document.querySelector('#now').textContent.match(/All of shop is served by its backup zone-b/)");
+        browser.await("document.querySelector('#now').textContent.match(/Pool shop: 100 % on backups; served by zone-b/)");
         browser.await("document.querySelector('#findings').textContent.includes('refused')");
         browser.await(
                 "[...document.querySelectorAll('.event')].some(e => e.textContent.match(/traffic leaves zone-a.*moved within/))");
@@ -159,26 +159,26 @@ class ConsoleIT {
         for (RecordingBackend each : all) {
             each.refuse();
         }
-        awaitFinding("shop is in panic: 0 of 3 endpoints are healthy, so failing endpoints get traffic");
+        awaitFinding("Pool shop: panic: failing endpoints get traffic; 0 of 3 endpoints are available");
         browser.photograph(PICTURES.resolve("panic.png"));
         for (String zone : List.of("zone-a", "zone-b")) {
             node.change("/zones/" + zone, "{\"state\": \"maintenance\"}");
         }
-        awaitFinding("Nobody can serve shop: clients are refused");
+        awaitFinding("Pool shop: nobody can serve");
         browser.photograph(PICTURES.resolve("nobody.png"));
 
         for (RecordingBackend each : all) {
             each.comeBack();
         }
         node.change("/zones/zone-b", "{\"state\": \"ready\"}");
-        awaitFinding("All of shop is served by its backup zone-b");
+        awaitFinding("Pool shop: 100 % on backups; served by zone-b");
         node.change("/zones/zone-a", "{\"state\": \"ready\"}");
-        awaitFinding("The primary zones of shop are well again and wait for their traffic");
+        awaitFinding("may fail back; served by zone-b; the primary zones wait for their traffic");
         browser.photograph(PICTURES.resolve("waiting.png"));
         go("Fail back shop");
         browser.press(Browser.ENTER);
         browser.press(Browser.ENTER);
-        awaitFinding("shop returns to its primary zones step by step");
+        awaitFinding("traffic returns step by step");
         assertThat(browser.run("return [...document.querySelectorAll('#findings button:not([hidden])')]"
                                 + ".map((button) => button.textContent).join()")
                         .asText())
@@ -196,7 +196,7 @@ class ConsoleIT {
         go("Drain zone-a in all pools");
         browser.press(Browser.ENTER);
         browser.press("new switch" + Browser.ENTER);
-        awaitFinding("zone-a in all pools is drained");
+        awaitFinding("Zone zone-a of all pools: draining");
         browser.await("document.querySelector('.channel').textContent.match(/zone-b 100.*backup/)");
     }
 
@@ -231,13 +231,16 @@ class ConsoleIT {
     void anEndpointIsDrainedAndRestoredByAFewKeys() {
         steer("Drain", one.address());
         browser.press("new disk" + Browser.ENTER);
-        browser.await("document.querySelector('#findings').textContent.match(/is drained for another.*new disk/)");
+        browser.await("document.querySelector('#findings').textContent.match(/: draining, until .*new disk/)");
         awaitMoreAt(two);
         long before = one.receivedBytes();
         awaitMoreAt(two);
         assertThat(one.receivedBytes()).isEqualTo(before);
 
+        browser.run("document.querySelector('#now').focus()");
         steer("Restore", one.address());
+        assertThat(browser.run("return document.querySelector('#findings').textContent").asText())
+                .contains("Restore " + one.address());
         browser.press(Browser.ENTER);
         browser.await("document.querySelector('#findings').children.length === 0");
         awaitMoreAt(one);

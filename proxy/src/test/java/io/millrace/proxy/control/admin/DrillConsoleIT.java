@@ -156,7 +156,7 @@ class DrillConsoleIT {
     @Test
     void showsMissingCapacityAndRefusesAPastedPlanUnlessForced() throws Exception {
         open(config("", ", capacity: 5000/s", ", capacity: 1/s"));
-        awaitText("#findings", "Capacity is short");
+        awaitText("#findings", "Without zone zone-a");
         browser.await("/Without zone zone-a.*full.*overloaded/.test(" + text("#capacity") + ")");
 
         click("button", "New drill");
@@ -194,13 +194,14 @@ class DrillConsoleIT {
                   - { name: line-2, source: [ 127.0.0.12 ], bandwidth: 8kbit }
                 """);
         browser.await("/line-1[1-9].* sent.* of 1.Gbit.*primary, up/.test(" + text("#links .member") + ")");
-        awaitText("#findings", "Losing link line-1 would overload the other links");
+        awaitText("#findings", "If link line-1 fails, line-2 would carry");
         inspect("links");
 
         click("#links .member:last-child button", "Drain");
         browser.await("document.activeElement.id === 'reason'");
         browser.press("new fibre" + Browser.ENTER);
-        awaitText("#findings", "Link line-2 is drained");
+        awaitText("#findings", "Link line-2: draining");
+        awaitText("#findings", "Restore link line-2");
         awaitText("#links .member:last-child", "Restore");
     }
 

@@ -79,6 +79,7 @@ class GtmConsoleIT {
             steer("Pin to backup policy anyone of " + WWW, "<img src=x>");
             dns.await(WWW, WEST);
             awaitText("#findings", "<img src=x>");
+            awaitText("#findings", "Unpin policy anyone");
             steer("Unpin policy anyone of service " + WWW, "");
             dns.await(WWW, EAST);
             steer("Force offline " + EAST + " of east", "new rack");

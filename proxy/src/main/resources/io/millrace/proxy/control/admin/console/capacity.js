@@ -32,13 +32,6 @@ export function growthOf({growth}) {
   return growth === undefined ? 'from idle' : `×${growth.toFixed(2)}`;
 }
 
-/** What needs attention, in the form of findings.js. */
-export function capacityFindings(capacity) {
-  const [first, ...others] = capacity?.carried === 'no' ? capacity.findings : [];
-  return first ? [{key: 'capacity', state: 'warn', what: 'Capacity is short.',
-    more: `${sentence(first)}${others.length > 0 ? ` (and ${count(others.length)} more)` : ''}.`}] : [];
-}
-
 export class CapacityView {
   /** @param get takes a path of the admin API and promises its JSON */
   constructor(parent, get) {

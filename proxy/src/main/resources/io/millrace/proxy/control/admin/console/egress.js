@@ -1,36 +1,16 @@
 // Links to other data centres: their state, their load and whether the others could carry it.
 
 import {Following, el} from './dom.js';
-import {Row, sentence, term} from './gtm.js';
-import {bitRate, count, lasting, list, percent} from './words.js';
+import {Row} from './gtm.js';
+import {bitRate, count, lasting, percent} from './words.js';
 
 const SIGNS = {up: 'good', down: 'bad', partial: 'warn', 'hold-down': 'rising'};
 
-function zoneNames(zones) {
-  return list(zones.map(({pool, zone}) => `${zone} of ${pool}`));
-}
-
-function steeringOf({name, drained, override}) {
+export function linkSteering({name, drained, override}) {
   const common = {title: `link ${name}`, path: `links/${encodeURIComponent(name)}`};
   return drained
     ? {...common, word: 'Restore', reason: 'done', body: {state: 'ready', scope: override?.scope}, about: 'Health checks will decide again.'}
     : {...common, word: 'Drain', reason: '', body: {state: 'draining'}, expires: true, about: 'New connections use other links. Open ones continue.'};
-}
-
-/** What needs attention, in the form of findings.js. */
-export function linkFindings(links) {
-  return links.flatMap((link) => {
-    const down = link.zones.filter(({state}) => state === 'down');
-    const backedUp = link.zones.filter(({role, active}) => role === 'backup' && active);
-    return [
-      down.length > 0 && {kind: 'down', state: link.state === 'down' ? 'bad' : 'warn', what: `Link ${link.name} is down towards ${zoneNames(down)}.`,
-        more: link.cause ? `${sentence(link.cause)}.` : ''},
-      backedUp.length > 0 && {kind: 'backup', state: 'warn', what: `Backup link ${link.name} carries ${zoneNames(backedUp)}.`, more: ''},
-      link.warning && {kind: 'load', state: 'warn', what: `Losing link ${link.name} would overload the other links.`, more: `${sentence(link.warning)}.`},
-      link.drained && {kind: 'drained', state: 'hand', what: `Link ${link.name} is drained`, more: link.override ? `${term(link.override)}.` : '',
-        steering: steeringOf(link)},
-    ].filter(Boolean).map((finding) => ({key: `link ${finding.kind} ${link.name}`, ...finding}));
-  });
 }
 
 function stateOf({state, cause, drained, zones}) {
@@ -48,7 +28,7 @@ function rowOf(link) {
     name: link.name,
     state: sign === 'good' && link.warning ? 'warn' : sign,
     cells: [`${bitRate(link.sent)} sent, ${bitRate(link.received)} received`, `${used}${count(link.connections)} open`, stateOf(link) + ifLost],
-    steering: steeringOf(link),
+    steering: linkSteering(link),
   };
 }
 

@@ -4,7 +4,7 @@ import {el, mark, say, svg} from './dom.js';
 import {percent, whole} from './words.js';
 
 /** From what part of failed answers on a figure stands out. */
-export const MANY_FAILED = 0.01;
+const MANY_FAILED = 0.01;
 
 /** Name, heading, what stands behind the figure where there are no headings, explanation. */
 const COLUMNS = [

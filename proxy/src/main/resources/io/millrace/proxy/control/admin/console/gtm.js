@@ -6,16 +6,6 @@ import {count, lasting, list, many} from './words.js';
 const PAGE = 25;
 const NAMED = 3;
 
-/** The problems and overrides of a status report's `gtm` member, in the form of findings.js. */
-export function gtmFindings(gtm) {
-  return [
-    ...(gtm?.problems ?? []).map(({critical, summary, detail}) =>
-      ({key: `gtm ${summary}`, state: critical ? 'bad' : 'warn', what: `${sentence(summary)}.`, more: `${sentence(detail)}.`})),
-    ...(gtm?.overrides ?? []).map((override) => ({key: `gtm override ${override.target}`, state: 'hand',
-      what: `${sentence(override.target)} is ${setting(override)}`, more: `${term(override)}.`, steering: clearing(override)})),
-  ];
-}
-
 /** Capitalises a first word, but not a DNS name. */
 export function sentence(text) {
   return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
@@ -25,7 +15,7 @@ function setting(override) {
   return `${override.service ? 'pinned to' : 'forced'} ${override.state}`;
 }
 
-export function term({until, reason, by}) {
+function term({until, reason, by}) {
   return `${until ? `for another ${lasting((Date.parse(until) - Date.now()) / 1000)}` : 'until it is cleared'}: ${reason || 'no reason given'} (${by})`;
 }
 
@@ -34,7 +24,7 @@ function pathOf({pool, address, service}) {
   return ['gtm', ...parts].map(encodeURIComponent).join('/');
 }
 
-function clearing(override) {
+export function clearing(override) {
   return {word: override.service ? 'Unpin' : 'Restore', title: override.target, path: pathOf(override), reason: 'done',
     body: {state: 'auto', policy: override.policy}, about: `It is ${setting(override)} ${term(override)}. Health checks will decide again.`};
 }

@@ -13,14 +13,23 @@ export class NowView {
     this.news = document.getElementById('news');
     this.known = null;
     this.views = new Following(document.getElementById('findings'), () => new FindingView(orders));
+    this.all = false;
+    this.more = el('button', {type: 'button', hidden: true, on: {click: () => {
+      this.all = !this.all;
+      this.show(this.picture);
+    }}});
+    document.getElementById('now').append(this.more);
   }
 
   show(picture) {
+    this.picture = picture;
     const findings = findingsOf(picture);
     const wrong = findings.filter(({state}) => state === 'bad' || state === 'warn').length;
     say(this.title, headline(wrong, picture));
     document.title = `${wrong ? `(${wrong}) ` : ''}${picture.node.name} – Millrace`;
-    this.views.show(findings.slice(0, SHOWN), (finding) => finding.key);
+    this.views.show(this.all ? findings : findings.slice(0, SHOWN), (finding) => finding.key);
+    this.more.hidden = findings.length <= SHOWN;
+    say(this.more, this.all ? 'Show fewer' : `Show ${findings.length - SHOWN} more`);
     this.tell(findings);
   }
 
@@ -28,7 +37,7 @@ export class NowView {
   tell(findings) {
     const fresh = findings.filter(({key}) => this.known && !this.known.has(key));
     if (fresh.length > 0) {
-      say(this.news, fresh.map(({what}) => what).join(' '));
+      say(this.news, fresh.map(({what, more}) => `${what} ${more}`).join('. '));
     } else if (findings.length === 0) {
       say(this.news, this.title.textContent);
     }

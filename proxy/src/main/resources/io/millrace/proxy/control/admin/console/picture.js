@@ -36,7 +36,7 @@ export function pictureOf(report, history) {
     drill: report.drill,
     capacity: report.capacity,
     links: report.links ?? [],
-    blockedChecks: report.blockedChecks ?? [],
+    problems: report.problems,
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,
     listeners, pools, orders,
     zones: zonesOf(pools, orders, report.node.zone),
@@ -44,8 +44,6 @@ export function pictureOf(report, history) {
     events: report.events.map((event) => eventOf(event, pools)),
     account: accountOf(report),
     members: report.cluster?.members ?? [],
-    unreachable: report.cluster?.unreachable ?? [],
-    relayed: report.cluster?.peers.filter(({via}) => via?.length) ?? [],
     remembering: report.sessions.map(({pool}) => pool),
   };
 }
@@ -68,9 +66,7 @@ function orderOf(override) {
   const word = override.state ? WORDS[override.state] : `of weight ${override.weight}`;
   const why = `${override.reason || 'no reason given'} (${override.by})`;
   return {
-    ...override, word, why,
-    title: titleOf(override),
-    left: override.until ? (Date.parse(override.until) - Date.now()) / 1000 : null,
+    ...override,
     restoring: {
       word: 'Restore',
       title: titleOf(override),
@@ -83,7 +79,7 @@ function orderOf(override) {
 }
 
 /** The order that was given for exactly this; undefined for none. */
-function orderFor(orders, {pool, zone, endpoint}) {
+export function orderFor(orders, {pool, zone, endpoint}) {
   return orders.find((order) => order.pool === pool && order.zone === zone && order.endpoint === endpoint);
 }
 
@@ -148,8 +144,6 @@ function poolOf(pool, listeners, orders, history) {
   return {
     name: pool.name,
     from: listeners.filter((listener) => listener.pools.includes(pool.name)).map((listener) => listener.name),
-    mode: pool.mode,
-    heldBack: pool.heldBack,
     failingBack: pool.mayFailBack && {word: 'Fail back', title: pool.name, path: `pools/${encodeURIComponent(pool.name)}/failback`, body: {}, reason: 'it is well',
       about: 'Its primary zones take their traffic again now, without the rest of their time of waiting.'},
     zones,
@@ -174,7 +168,6 @@ function zoneOf(zone, pool, history) {
     tier: zone.tier,
     endpoints, serving,
     total: endpoints.length,
-    gone: wanted > 0 && serving === 0,
     share: share(sum(endpoints, (endpoint) => endpoint.share)),
     rate: known ? sum(endpoints, ({rate}) => rate) : null,
     failed: failedOf(endpoints),
@@ -201,7 +194,7 @@ function endpointOf(endpoint, zone, pool, history) {
   };
 }
 
-/** How an endpoint stands: its sign, the words for it, and for one that is not well the reason and since when. */
+/** How an endpoint stands: its sign, the words for it, and for one that is not well the reason. */
 function standing(endpoint) {
   const seconds = endpoint.healthForMillis / 1000;
   const probed = plain(endpoint.probe?.result ?? '');
@@ -217,8 +210,8 @@ function standing(endpoint) {
     return {state: 'bad', reason: endpoint.ejectedBecause, words: `left out: ${endpoint.ejectedBecause}`};
   }
   switch (endpoint.health) {
-    case 'down': return {state: 'bad', reason: probed, seconds, words: `down for ${lasting(seconds)}: ${probed}`};
-    case 'degraded': return {state: 'warn', reason: 'asks for no new traffic', seconds, words: `asks for no new traffic, for ${lasting(seconds)}`};
+    case 'down': return {state: 'bad', reason: probed, words: `down for ${lasting(seconds)}: ${probed}`};
+    case 'degraded': return {state: 'warn', reason: 'asks for no new traffic', words: `asks for no new traffic, for ${lasting(seconds)}`};
     case 'unknown': return {state: 'unknown', words: 'has not answered a probe yet'};
     default: return endpoint.warmPercent < 100
       ? {state: 'rising', words: `slow start, ${percent(endpoint.warmPercent / 100)} of its weight`}

@@ -1,0 +1,182 @@
+package io.millrace.proxy.control.report;
+
+import java.util.LinkedHashMap;
+import java.util.stream.Collectors;
+import io.millrace.healthcheck.AdminState;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Collections;
+import java.util.ArrayList;
+import io.millrace.proxy.node.ReloadResult;
+import java.util.Comparator;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.ClusterReport.PeerReport;
+import io.millrace.proxy.control.report.PoolReport.ZoneReport;
+
+/** Derives the problems of the node, its cluster, its pools and its overrides from a status report. */
+@NullMarked
+final class CoreProblems {
+
+    /** More failing endpoints of one pool are summed up, so that they do not hide the other problems. */
+    private static final int MAX_ENDPOINTS = 5;
+
+    private static final double MANY_FAILED_PERCENT = 1;
+
+    private final List<ProblemReport> found = new ArrayList<>();
+
+    private CoreProblems() {}
+
+    static List<ProblemReport> of(StatusReport status) {
+        CoreProblems problems = new CoreProblems();
+        problems.ofNode(status);
+        if (status.cluster() != null) {
+            problems.ofCluster(status.cluster());
+        }
+        problems.ofZones(status.pools());
+        status.pools().forEach(problems::ofPool);
+        status.pools().forEach(problems::ofEndpoints);
+        status.overrides().forEach(problems::ofOverride);
+        status.holds().forEach(problems::ofHold);
+        return problems.found;
+    }
+
+    private void ofNode(StatusReport status) {
+        ReadyReport readiness = status.node().readiness();
+        if (!readiness.ready()) {
+            found.add(ProblemReport.of(
+                    "ready", Severity.CRITICAL, "this node is not ready: " + Words.list(readiness.reasons())));
+        }
+        if (status.state() != null) {
+            status.state().problems().forEach(problem -> add(Severity.CRITICAL, problem));
+        }
+        status.blockedChecks().forEach(problem -> add(Severity.CRITICAL, problem));
+        ReloadReport reload = status.lastReload();
+        if (reload != null && reload.outcome() != ReloadResult.Outcome.OK) {
+            add(Severity.CRITICAL, "the last reload changed nothing: " + Words.list(reload.problems()));
+        }
+    }
+
+    private void ofCluster(ClusterReport cluster) {
+        cluster.unreachable().forEach(name -> add(Severity.WARNING, "cluster node " + name + " is unreachable"));
+        for (PeerReport peer : cluster.peers()) {
+            if (!peer.via().isEmpty()) {
+                add(Severity.WARNING, "cluster node " + peer.name() + " is relayed through " + Words.list(peer.via()));
+            }
+        }
+    }
+
+    /** A zone that is down in several pools has one cause, and can be drained in all of them at once. */
+    private void ofZones(List<PoolReport> pools) {
+        Map<String, List<ZoneReport>> byName = pools.stream()
+                .flatMap(pool -> pool.zones().stream())
+                .collect(Collectors.groupingBy(ZoneReport::name, LinkedHashMap::new, Collectors.toList()));
+        byName.forEach((name, parts) -> {
+            long down = parts.stream().filter(CoreProblems::isDown).count();
+            if (down > 1) {
+                String text = "zone " + name + ": no available endpoint in " + down + " of " + parts.size() + " pools";
+                found.add(ProblemReport.of("zone " + name, Severity.CRITICAL, text)
+                        .offering("drain", null, name, null));
+            }
+        });
+    }
+
+    private static boolean isDown(ZoneReport zone) {
+        return zone.available() == 0
+                && zone.endpoints().stream().anyMatch(each -> each.state() == AdminState.READY && each.weight() > 0);
+    }
+
+    private void ofPool(PoolReport pool) {
+        Condition condition = Condition.ofPool(pool);
+        Severity severity = condition.severity();
+        List<String> backups = pool.zones().stream()
+                .filter(zone -> zone.tier() > 0 && hasTraffic(zone))
+                .map(ZoneReport::name)
+                .toList();
+        if (severity == Severity.WARNING && !backups.isEmpty()) {
+            found.add(onBackups(pool, condition.words() + "; served by " + Words.list(backups)));
+        } else if (severity != null) {
+            String count = "; " + pool.availability() + " endpoints are available";
+            found.add(inPool(pool, "service", severity, condition.words() + count));
+        }
+        Double failed = pool.failedPercent();
+        if (failed != null && failed >= MANY_FAILED_PERCENT) {
+            found.add(inPool(pool, "failures", Severity.CRITICAL, Words.percent(failed) + " of the requests fail"));
+        }
+    }
+
+    private static boolean hasTraffic(ZoneReport zone) {
+        return zone.endpoints().stream().anyMatch(endpoint -> endpoint.share() > 0);
+    }
+
+    private static ProblemReport onBackups(PoolReport pool, String words) {
+        List<ZoneReport> primaries =
+                pool.zones().stream().filter(zone -> zone.tier() == 0).toList();
+        boolean allMoved = primaries.stream().noneMatch(CoreProblems::hasTraffic);
+        if (pool.heldBack()) {
+            String phase = allMoved ? "; the primary zones wait for their traffic" : "; traffic returns step by step";
+            ProblemReport problem = inPool(pool, "backups", Severity.RECOVERING, words + phase);
+            return pool.mayFailBack() ? problem.offering("failback", pool.name(), null, null) : problem;
+        }
+        ProblemReport problem = inPool(pool, "backups", allMoved ? Severity.CRITICAL : Severity.WARNING, words);
+        List<ZoneReport> weak = primaries.stream()
+                .filter(zone -> zone.available() < zone.endpoints().size())
+                .toList();
+        return weak.size() == 1 && isDown(weak.get(0))
+                ? problem.offering("drain", pool.name(), weak.get(0).name(), null)
+                : problem;
+    }
+
+    private static ProblemReport inPool(PoolReport pool, String kind, Severity severity, String words) {
+        return new ProblemReport(
+                kind + " " + pool.name(), severity, "pool " + pool.name() + ": " + words, pool.name(), null);
+    }
+
+    private void ofEndpoints(PoolReport pool) {
+        List<ProblemReport> failing = new ArrayList<>();
+        for (EndpointReport endpoint : pool.endpoints()) {
+            Condition condition = Condition.ofEndpoint(endpoint);
+            Severity severity = condition.severity();
+            if (severity != null && severity != Severity.MANUAL) {
+                String name = pool.name() + "/" + endpoint.name();
+                String id = "endpoint " + name + " " + endpoint.zone();
+                failing.add(new ProblemReport(id, severity, name + ": " + condition.words(), pool.name(), null)
+                        .offering("drain", pool.name(), endpoint.zone(), endpoint.name()));
+            }
+        }
+        if (failing.size() <= MAX_ENDPOINTS) {
+            found.addAll(failing);
+            return;
+        }
+        ProblemReport worst = Collections.min(failing, Comparator.comparing(ProblemReport::severity));
+        String words = failing.size() + " of " + pool.endpoints().size() + " endpoints are not up; for example, ";
+        found.add(inPool(pool, "endpoints", worst.severity(), words + worst.text()));
+    }
+
+    private void ofOverride(OverrideReport override) {
+        String pool = Objects.requireNonNullElse(override.pool(), "all pools");
+        String what = override.endpoint() != null
+                ? pool + "/" + override.endpoint()
+                : "zone " + override.zone() + " of " + pool;
+        String wish = override.state() == null && override.weight() != null
+                ? "weight " + override.weight()
+                : Words.word(override.state());
+        String text = what + ": " + wish + Words.whoAndWhy(override.until(), override.by(), override.reason())
+                + Words.where(override.scope(), override.node());
+        found.add(ProblemReport.of(Severity.MANUAL, text)
+                .offering("restore", override.pool(), override.zone(), override.endpoint()));
+    }
+
+    private void ofHold(HoldReport hold) {
+        add(
+                Severity.MANUAL,
+                "pool " + hold.pool() + ": tier " + hold.tier() + " is held until a failback, since "
+                        + Words.instant(hold.at()) + Words.where(hold.scope(), hold.node())
+                        + (hold.unused() ? " (no client has used the backup yet)" : ""));
+    }
+
+    private void add(Severity severity, String text) {
+        found.add(ProblemReport.of(severity, text));
+    }
+}

@@ -1,0 +1,126 @@
+package io.millrace.proxy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.proxy.control.report.ProblemReport;
+import org.junit.jupiter.api.Test;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.List;
+import io.millrace.proxy.control.report.StatusReport;
+import java.util.function.IntFunction;
+import io.millrace.proxy.control.report.ProblemReport.ProblemAction;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+
+/** The list of problems, derived from status reports as nodes of several releases send them. */
+class ProblemsTest {
+
+    private static StatusReport status(String members) throws CommandFailure {
+        String json = "{'node': {'readiness': {'ready': true}}, " + members + "}";
+        return AdminClient.status(new AdminClient.Answer(200, json.replace('\'', '"')));
+    }
+
+    private static List<String> lines(StatusReport status) {
+        return Tables.problems(status.problems(), 20).stream().map(Line::text).toList();
+    }
+
+    private static String endpoint(String name, String zone, String health, int share) {
+        return ("{'name': '%s', 'zone': '%s', 'state': 'ready', 'weight': 1, 'ejection': 'none', 'health': '%s',"
+                        + " 'healthForMillis': 3000, 'share': %d}")
+                .formatted(name, zone, health, share);
+    }
+
+    /** A pool that has moved from zone a, which has one endpoint, to zone b. */
+    private static String onBackup(String name, String healthInA, String members) {
+        return """
+                {'name': '%s', 'mode': 'normal', 'tiers': [{'tier': 0, 'share': 0}, {'tier': 1, 'share': 100}], %s
+                 'zones': [{'name': 'a', 'tier': 0, 'available': %d, 'endpoints': [%s]},
+                           {'name': 'b', 'tier': 1, 'available': 1, 'endpoints': [%s]}]}
+                """.formatted(
+                        name,
+                        members,
+                        healthInA.equals("up") ? 1 : 0,
+                        endpoint("one", "a", healthInA, 0),
+                        endpoint("two", "b", "up", 100));
+    }
+
+    private static String repeated(int count, IntFunction<String> item) {
+        return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    @Test
+    void aLostZoneComesBeforeItsPoolsAndEndpoints() throws CommandFailure {
+        StatusReport status = status("'pools': " + repeated(2, i -> onBackup("p" + i, "down", "")));
+        assertThat(lines(status))
+                .containsExactly(
+                        "zone a: no available endpoint in 2 of 2 pools",
+                        "pool p0: 100 % on backups; served by b",
+                        "pool p1: 100 % on backups; served by b",
+                        "p0/one: down for 3 s",
+                        "p1/one: down for 3 s");
+        assertThat(status.problems().items())
+                .map(ProblemReport::action)
+                .startsWith(new ProblemAction("drain", null, "a", null), new ProblemAction("drain", "p0", "a", null))
+                .endsWith(new ProblemAction("drain", "p1", "a", "one"));
+    }
+
+    @Test
+    void aRecoveredPoolOffersItsFailbackAndFailedRequestsComeFirst() throws CommandFailure {
+        String pool = onBackup("p", "up", "'heldBack': true, 'mayFailBack': true, 'failedPercent': 4,");
+        List<ProblemReport> problems = status("'pools': [" + pool + "]").problems().items();
+        assertThat(problems).map(ProblemReport::severity).containsExactly(Severity.CRITICAL, Severity.RECOVERING);
+        assertThat(problems.get(0).text()).isEqualTo("pool p: 4 % of the requests fail");
+        assertThat(problems.get(1).action()).isEqualTo(new ProblemAction("failback", "p", null, null));
+    }
+
+    @Test
+    void manyEndpointsOfOnePoolAreSummedUp() throws CommandFailure {
+        String endpoints = repeated(9, i -> endpoint("e" + i, "a", i < 2 ? "degraded" : i < 6 ? "down" : "up", 0));
+        assertThat(lines(status("'pools': [{'name': 'p', 'zones': [{'name': 'a', 'endpoints': " + endpoints + "}]}]")))
+                .containsExactly("pool p: 6 of 9 endpoints are not up; for example, p/e2: down for 3 s");
+    }
+
+    @Test
+    void theListIsBoundedAndKeepsTheWorst() throws CommandFailure {
+        StatusReport status = status("'cluster': {'unreachable': " + repeated(150, i -> "'lb-" + i + "'")
+                + "}, 'links': [{'name': 'line', 'state': 'down', 'cause': 'no carrier'}]");
+        assertThat(status.problems().items()).hasSize(100);
+        assertThat(status.problems().omitted()).isEqualTo(51);
+        assertThat(lines(status)).startsWith("link line: DOWN (no carrier)").endsWith("... and 132 more");
+        assertThat(Tables.problems(status.problems(), 1000)).map(Line::text).endsWith("... and 51 more");
+    }
+
+    @Test
+    void theFirstReleaseLacksManyMembers() throws CommandFailure {
+        StatusReport status = status("""
+                'cluster': {'peers': [{'name': 'lb-2', 'ready': true}]},
+                'overrides': [{'zone': 'a', 'state': 'draining', 'by': 'ann', 'reason': '',
+                               'until': '2026-01-02T03:04:05.678Z'}]
+                """);
+        assertThat(lines(status)).containsExactly("zone a of all pools: draining, until 2026-01-02T03:04:05Z, by ann");
+        assertThat(Tables.cluster(status.cluster())).map(Line::text).anyMatch(line -> line.matches("lb-2 .* direct"));
+    }
+
+    @Test
+    void aNewerNodeHasItsOwnListAndUnknownWords() throws CommandFailure {
+        String pool = onBackup("p", "dazed", "'novelty': {'a': [1]},").replace("normal", "novel");
+        StatusReport status = status("'pools': [" + pool + "], 'listeners': [{'name': 'web', 'protocol': 'quic'}],"
+                + " 'problems': {'items': [{'severity': 'dire', 'text': 'something new'}]}");
+        assertThat(lines(status)).containsExactly("something new");
+        assertThat(new TopPicture(status, status).lines(100))
+                .map(Line::text)
+                .anyMatch(line -> line.matches("p/one .* unknown for 3 s"));
+        assertThat(Tables.listeners(status.listeners()).get(1).text()).matches("web +unknown .*");
+    }
+
+    @Test
+    void anotherServersResponseIsRefusedWithAHint() {
+        for (String body : List.of("<html>", "", "null", "[]", "{}", "{\"at\": \"noon\"}")) {
+            assertThatThrownBy(() -> AdminClient.status(new AdminClient.Answer(200, body)))
+                    .as(body)
+                    .isInstanceOf(CommandFailure.class)
+                    .hasMessageContaining("--address names an admin listener");
+        }
+    }
+}
