@@ -4,18 +4,16 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.proxy.config.AccessConfig;
-import io.millrace.proxy.config.BodyLimitConfig;
+import io.millrace.proxy.config.ActionConfig;
 import io.millrace.proxy.config.ClientAddress;
-import io.millrace.proxy.config.CompressionConfig;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.config.PolicyConfig;
-import io.millrace.proxy.config.RetriesConfig;
-import io.millrace.proxy.config.RewriteConfig;
-import io.millrace.proxy.config.RouteAccessConfig;
+import io.millrace.proxy.config.PolicyKey;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.feature.policy.guard.AccessList;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
 import io.millrace.proxy.traffic.policy.RealClient;
 import io.millrace.proxy.traffic.route.OtherReadings;
@@ -28,8 +26,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** What one listener would do with a request, found with the parser and the route table of the data path. */
 @NullMarked
 final class RouteExplanation {
-
-    /** The policies of which a route's replaces the listener's; the others add up. */
-    private static final Set<Class<? extends PolicyConfig>> REPLACED =
-            Set.of(BodyLimitConfig.class, RewriteConfig.class, RetriesConfig.class, CompressionConfig.class);
 
     private final ListenerConfig listener;
     private final RequestHead head;
@@ -67,10 +61,7 @@ final class RouteExplanation {
                         + listener.protocol().name().toLowerCase(Locale.ROOT).replace('_', '-') + " on "
                         + String.join(", ", binds) + ")");
         if (listener.access() != null) {
-            line(
-                    "policy",
-                    "listener " + new RouteAccessConfig(listener.access()).describe()
-                            + verdict(listener.access(), peer, "the connection is closed"));
+            line("policy", "listener " + listener.access().describe() + verdict(listener.access(), peer));
         }
         System.arraycopy(request, 0, head.room(request.length), 0, request.length);
         head.fed(request.length);
@@ -125,33 +116,28 @@ final class RouteExplanation {
 
     private void explainPolicies(
             @Nullable RouteConfig route, @Nullable InetAddress client, Predicate<PolicyConfig> phase) {
-        for (PolicyConfig policy : listener.policies().all()) {
-            if (phase.test(policy) && (route == null || !replaces(route, policy))) {
-                line("policy", "listener " + policy.describe());
-            }
-        }
-        for (PolicyConfig policy :
-                route == null ? List.<PolicyConfig>of() : route.policies().all()) {
-            if (phase.test(policy)) {
-                String verdict =
-                        policy instanceof RouteAccessConfig access ? verdict(access.lists(), client, "403") : "";
-                line("policy", "route " + policy.describe() + verdict);
+        Policies own = route == null ? Policies.NONE : route.policies();
+        explainPolicies("listener ", own.inheritedFrom(listener.policies()), client, phase);
+        explainPolicies("route ", own.byType(), client, phase);
+    }
+
+    private void explainPolicies(
+            String owner,
+            Map<PolicyKey<?, ?>, PolicyConfig> policies,
+            @Nullable InetAddress client,
+            Predicate<PolicyConfig> phase) {
+        for (PolicyConfig policy : policies.values()) {
+            if (phase.test(policy) && !(policy instanceof ActionConfig)) {
+                line("policy", owner + (client == null ? policy.describe() : policy.describe(client)));
             }
         }
     }
 
-    private static boolean replaces(RouteConfig route, PolicyConfig ofListener) {
-        if (route.skips(ofListener)) {
-            return true;
-        }
-        return REPLACED.contains(ofListener.getClass()) && route.policies().find(ofListener.getClass()) != null;
-    }
-
-    private static String verdict(AccessConfig access, @Nullable InetAddress client, String refusal) {
-        if (client == null) {
+    private static String verdict(AccessConfig access, @Nullable InetAddress peer) {
+        if (peer == null) {
             return "";
         }
-        return AccessList.clients(access).contains(client) ? " -> allowed" : " -> denied, " + refusal;
+        return Networks.allowedBy(access).contains(peer) ? " -> allowed" : " -> denied, the connection is closed";
     }
 
     private void line(String label, String text) {

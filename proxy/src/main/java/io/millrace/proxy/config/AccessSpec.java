@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The keys of {@code access} of a listener or route. */
-final class AccessSpec {
+public final class AccessSpec {
     private static final int MAX_BLOCKS = 20_000;
 
     private static final Key<List<Located<Cidr>>> ALLOW = Key.optional(
@@ -20,18 +20,12 @@ final class AccessSpec {
             "Client addresses or CIDR blocks that may not connect. The longest matching prefix of allow and deny"
                     + " wins");
 
-    static final Section SECTION = new Section(List.of(ALLOW, DENY), Map.of("minProperties", 1));
-
-    static final Key<Values> OF_ROUTE = Key.optional(
-            "access",
-            SECTION,
-            "all clients",
-            "Allow and deny lists for the real client address; denied requests get 403 (http only)");
+    public static final Section SECTION = new Section(List.of(ALLOW, DENY), Map.of("minProperties", 1));
 
     private AccessSpec() {}
 
     /** Null where everybody may connect. */
-    static AccessConfig buildOrNull(Values access) {
+    public static AccessConfig buildOrNull(Values access) {
         return access == null ? null : new AccessConfig(blocks(access, ALLOW), blocks(access, DENY));
     }
 
@@ -40,7 +34,7 @@ final class AccessSpec {
     }
 
     /** What is said means something, and no block is named twice. */
-    static void check(Located<Values> access, Reading reading) {
+    public static void check(Located<Values> access, Reading reading) {
         if (!access.value().says(ALLOW) && !access.value().says(DENY)) {
             reading.refuse(access.spot(), "empty access (expected: allow, deny or both)");
         }

@@ -8,5 +8,12 @@ import org.jspecify.annotations.NullMarked;
 public interface ActionConfig extends PolicyConfig {
 
     /** The names of the pools that it sends requests to; empty if it responds locally. */
-    List<String> pools();
+    default List<String> pools() {
+        return List.of();
+    }
+
+    /** Where its responses come from, such as pools or directories. Two routes that share one serve the same. */
+    default List<?> sources() {
+        return pools();
+    }
 }

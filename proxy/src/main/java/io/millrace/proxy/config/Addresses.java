@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.Locale;
 
 /** The address types of a configuration: an IP address with a port, and blocks of addresses. No name is looked up. */
-final class Addresses {
+public final class Addresses {
     private static final String PORT_FORM = ":[0-9]{1,5}";
     private static final String FORM = "(?:\\[[0-9A-Fa-f:.]+\\]|[^:\\[\\]/@ ]+)" + PORT_FORM;
     private static final int MAX_LENGTH = 128;
@@ -14,7 +14,7 @@ final class Addresses {
     private static final String LOCALHOST = "localhost";
 
     /** A host name; a text of digits and dots alone is an address and never a name. */
-    static final String HOST_NAME = LABEL + "(?:\\." + LABEL + ")*";
+    public static final String HOST_NAME = LABEL + "(?:\\." + LABEL + ")*";
 
     private static final int MAX_PORT = 65_535;
 

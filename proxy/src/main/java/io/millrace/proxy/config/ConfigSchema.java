@@ -38,7 +38,7 @@ public final class ConfigSchema {
     }
 
     /** The schema of values that fit either of two; alternatives within them stay on one level. */
-    static Map<String, Object> anyOf(Map<String, Object> one, Map<String, Object> other) {
+    public static Map<String, Object> anyOf(Map<String, Object> one, Map<String, Object> other) {
         List<Object> forms = new ArrayList<>();
         for (Map<String, Object> schema : List.of(one, other)) {
             forms.addAll(schema.size() == 1 && schema.get("anyOf") instanceof List<?> inner ? inner : List.of(schema));

@@ -2,7 +2,6 @@ package io.millrace.proxy.config;
 
 import io.millrace.healthcheck.name.NamePolicy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -114,14 +113,12 @@ final class ConfigSpec {
 
     /** False only for listeners that all respond by themselves. */
     private static boolean needsPools(Values root) {
-        List<Located<Values>> owners = new ArrayList<>(CrossChecks.present(root.items(LISTENERS)));
-        List.copyOf(owners)
-                .forEach(listener ->
-                        owners.addAll(CrossChecks.present(listener.value().items(ListenerSpec.ROUTES))));
-        return owners.isEmpty()
-                || owners.stream()
-                        .anyMatch(owner ->
-                                PolicySpec.namedPools(owner.value()).findAny().isPresent());
+        List<Located<Values>> listeners = CrossChecks.present(root.items(LISTENERS));
+        Stream<Located<String>> ofRoutes = listeners.stream()
+                .flatMap(listener -> CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)).stream())
+                .flatMap(route -> PolicySpec.routePools(route.value()));
+        Stream<Located<String>> own = listeners.stream().map(Located::value).flatMap(PolicySpec::listenerPools);
+        return listeners.isEmpty() || Stream.concat(own, ofRoutes).findAny().isPresent();
     }
 
     /** The configuration of values without a problem. */
@@ -132,7 +129,7 @@ final class ConfigSpec {
         RouteWarnings.check(listeners, root.items(LISTENERS), reading);
         Set<String> forRequests = listeners.stream()
                 .filter(listener -> listener.protocol().speaksHttp())
-                .flatMap(ConfigSpec::httpPools)
+                .flatMap(listener -> listener.pools().stream())
                 .collect(Collectors.toSet());
         Set<String> layer4 = layer4Pools(listeners);
         ClusterConfig cluster = ClusterSpec.buildOrNull(root.of(CLUSTER));
@@ -166,22 +163,10 @@ final class ConfigSpec {
                 LinkSpec.build(root, reading));
     }
 
-    /** The pools of a listener's routes and of its authentication services. */
-    private static Stream<String> httpPools(ListenerConfig listener) {
-        Stream<String> services = Stream.concat(
-                        Stream.of(listener.policies()),
-                        listener.routes().stream().map(RouteConfig::policies))
-                .flatMap(policies -> Stream.ofNullable(policies.find(AuthConfig.Forward.class)))
-                .map(AuthConfig.Forward::pool);
-        return Stream.concat(services, listener.routes().stream().flatMap(route -> route.action().pools().stream()));
-    }
-
     private static Set<String> layer4Pools(List<ListenerConfig> listeners) {
         return listeners.stream()
                 .filter(listener -> !listener.protocol().speaksHttp())
-                .flatMap(listener -> listener.protocol().hasOnePool()
-                        ? Stream.of(listener.pool())
-                        : listener.routes().stream().map(RouteConfig::pool))
+                .flatMap(listener -> listener.pools().stream())
                 .collect(Collectors.toSet());
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  *
  * <p>Values that were refused by their own type are left out, so that one mistake is one problem.
  */
-final class CrossChecks {
+public final class CrossChecks {
     private CrossChecks() {}
 
     static void check(Values root, Reading reading) {
@@ -75,12 +75,12 @@ final class CrossChecks {
     }
 
     /** The items that were not refused as a whole. */
-    static <T> List<Located<T>> present(List<Located<T>> items) {
+    public static <T> List<Located<T>> present(List<Located<T>> items) {
         return items.stream().filter(item -> item.value() != null).toList();
     }
 
     /** What the items say under a key, as far as it was not refused. */
-    static <T> List<Located<T>> said(List<Located<Values>> items, Key<T> key) {
+    public static <T> List<Located<T>> said(List<Located<Values>> items, Key<T> key) {
         List<Located<T>> values = new ArrayList<>();
         for (Located<Values> item : items) {
             if (item.value().says(key)) {
@@ -91,7 +91,7 @@ final class CrossChecks {
     }
 
     /** Refuses every item after the first with the same identity; {@code written} is how an item reads in the file. */
-    static <T> void refuseRepeated(String what, List<Located<T>> items, Function<T, String> written, Reading reading) {
+    public static <T> void refuseRepeated(String what, List<Located<T>> items, Function<T, String> written, Reading reading) {
         Map<String, Spot> first = new HashMap<>();
         for (Located<T> item : items) {
             String identity = written.apply(item.value());

@@ -18,7 +18,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  *
  * <p>Why: a value is never shown in a problem, since it may be a credential.
  */
-final class FieldsType implements ValueType<List<Field>> {
+public final class FieldsType implements ValueType<List<Field>> {
     private static final int MAX_FIELDS = 32;
     private static final int MAX_NAME = 64;
     private static final int MAX_VALUE = 4096;
@@ -26,7 +26,7 @@ final class FieldsType implements ValueType<List<Field>> {
     private static final String VALUE = "(?:[\\x21-\\x7e](?:[\\x20-\\x7e\\t]*[\\x21-\\x7e])?)?";
     private static final String VALUE_EXPECTED =
             "printable ASCII without space at its ends, at most " + MAX_VALUE + " characters";
-    static final Set<String> OWN = Set.of(
+    public static final Set<String> OWN = Set.of(
             "host",
             "connection",
             "content-length",
@@ -39,7 +39,7 @@ final class FieldsType implements ValueType<List<Field>> {
             "proxy-connection");
 
     /** The name of a field, in any message. */
-    static ScalarType<String> name() {
+    public static ScalarType<String> name() {
         String expected = "a header name such as X-Service, at most " + MAX_NAME + " characters";
         return Scalars.text(expected, MAX_NAME, TOKEN, text -> text);
     }

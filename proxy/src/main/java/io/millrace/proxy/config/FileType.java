@@ -6,7 +6,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** The name of a file, absolute or from the folder of the configuration file. */
-final class FileType implements ValueType<FileRef> {
+public final class FileType implements ValueType<FileRef> {
     private static final int MAX_PATH = 4096;
     private static final ScalarType<String> NAME = Scalars.text(
                     "a file path, absolute or relative to the configuration file",

@@ -2,6 +2,7 @@ package io.millrace.proxy.config;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class ForeignHabits {
      */
     record Habit(String path, Pattern words, String advice) {}
 
-    static final List<Habit> ALL = """
+    private static final String CORE = """
              : frontends?|listen|servers?|http|stream : write listeners
              : backends?|upstreams? : write pools
              : defaults : share keys through a YAML anchor under a key such as x-defaults
@@ -35,16 +36,6 @@ final class ForeignHabits {
             listeners : maxconn : write max-connections on the listener
             listeners : acceptproxy : write proxy-protocol: { from: [ NETWORK ] } on the listener
             listeners : allow|deny : write access: { allow: [ NETWORK ], deny: [ NETWORK ] }
-            listeners : clientmaxbodysize : write max-body
-            listeners : proxysetheader|setheader : write request-headers: { set: { NAME: VALUE } }
-            listeners : addheader|expires : write response-headers: { add: { NAME: VALUE } }
-            listeners : errorfiles?|errorpage : write error-pages: { 503: FILE }
-            listeners : gzip : write compression: on
-            listeners : limitreq : write rate-limit: { rate: 10/s }
-            listeners : authbasic(userfile)? : write auth: { basic: { users-file: FILE } }
-            listeners : authrequest : write auth: { forward: { pool: NAME } }
-            listeners : root|alias|tryfiles : write static: { root: DIRECTORY }, with fallback for a missing file
-            listeners : return : write respond: { status: N } or redirect: { location: URL }
             listeners : forwardfor : leave it out, since Millrace sends X-Forwarded-For by default
             listeners : setrealipfrom : write forwarded: { trusted-proxies: [ NETWORK ] } on the listener
             listeners.protocol : stream : write tcp or udp
@@ -53,9 +44,6 @@ final class ForeignHabits {
             listeners.timeouts : client|keepalive(timeout)?|httpkeepalive : write client-idle
             listeners.timeouts : httprequest : write request-head
             listeners.timeouts : server|read|proxyreadtimeout : write response-head, in the timeouts of a pool or route
-            listeners.retries : [0-9]+ : write retries: { count: N }
-            listeners.retries : off|false|no|none : write retries: { count: 0 }
-            listeners.redirect : code : write status
             listeners.routes.match : pathbeg|prefix|pathprefix : write path
             listeners.routes.match : pathreg|pathend|regex : write path-regex
             listeners.routes.match.path : ~.* : write the expression under path-regex, without the ~
@@ -67,7 +55,6 @@ final class ForeignHabits {
             pools : stick|sticktable|stickon|iphash : write affinity: { table: { on: source } }
             pools : leastconn : write balance: least-connections
             pools : keepalive : write idle-connections: { max: N }
-            pools : retries|proxynextupstream : write retries: { count: N } on the listener or route
             pools : backup : write zones, and give the zone of the backup servers role: backup
             pools : maxconns? : write limits: { per-endpoint: N } on the pool
             pools : sendproxy(v2)? : write proxy-protocol: v1 or v2 on the pool
@@ -99,7 +86,10 @@ final class ForeignHabits {
             pools.endpoints : cookie : write affinity: { cookie: NAME } on the pool
             pools.endpoints.state : down|disabled : write maintenance
             pools.endpoints.state : backup : write zones in the pool, and put this endpoint in a zone with role: backup
-            """.lines()
+            """;
+
+    static final List<Habit> ALL = Stream.concat(
+                    CORE.lines(), PolicySpec.TYPES.stream().flatMap(type -> type.habits().stream()))
             .map(line -> line.split(" : ", 3))
             .map(columns -> new Habit(columns[0], Pattern.compile(columns[1]), columns[2]))
             .toList();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A header value may be a credential, so the advice quotes only names that these programs define.
  */
 @NullMarked
-final class ForeignVariables {
+public final class ForeignVariables {
 
     private static final int MAX_NAMED = 8;
 
@@ -76,7 +76,7 @@ final class ForeignVariables {
     }
 
     /** Warns of a header value, URL or log format, as it is written in the file. */
-    static void warn(String text, Spot spot, Reading reading) {
+    public static void warn(String text, Spot spot, Reading reading) {
         String advice = advice(text);
         if (advice == null && OWN_NGINX_VARIABLE.matcher(text).matches()) {
             advice = "the value looks like an nginx variable; Millrace has only the access log's, such as %{client}";
@@ -89,12 +89,12 @@ final class ForeignVariables {
     }
 
     /** A body may hold a script, whose own variables can be called {@code $host} or {@code $status}. */
-    static void warnInBody(String body, Spot spot, Reading reading) {
+    public static void warnInBody(String body, Spot spot, Reading reading) {
         warn(body.length() < 80 ? body : body.replaceAll("\\$[a-z]+\\b", ""), spot, reading);
     }
 
     /** Warns of a value that takes no variables at all. */
-    static void warnInConstant(String text, Spot spot, Reading reading) {
+    public static void warnInConstant(String text, Spot spot, Reading reading) {
         if (advice(text) != null) {
             reading.warn(spot, "used as plain text; this value takes no variables");
         }

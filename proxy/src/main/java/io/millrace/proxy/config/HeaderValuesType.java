@@ -18,7 +18,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
  * @param secret whether the values may be credentials, which neither messages nor the admin API show
  */
 @NullMarked
-record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phase, boolean secret)
+public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phase, boolean secret)
         implements ValueType<Map<String, ValueTemplate>> {
 
     private static final int MAX_HEADERS = 64;

@@ -8,7 +8,7 @@ import java.util.Locale;
  * @param on one of the constants that may be meant
  * @param name of the header, cookie or query parameter; null for the others
  */
-record KeyOn<E extends Enum<E>>(E on, String name) {
+public record KeyOn<E extends Enum<E>>(E on, String name) {
 
     /** As a user says it. */
     String written() {

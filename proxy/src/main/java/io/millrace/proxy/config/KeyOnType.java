@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  *
  * <p>The enum has the constants HEADER, COOKIE and QUERY beside those that are words.
  */
-final class KeyOnType<E extends Enum<E>> implements ValueType<KeyOn<E>> {
+public final class KeyOnType<E extends Enum<E>> implements ValueType<KeyOn<E>> {
     private static final int MAX_NAME = 64;
     private static final String COOKIE_FORM = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
     private static final String PARAMETER_FORM = "[A-Za-z0-9._~!$'()*,;:@/?%-]+";
@@ -40,7 +40,7 @@ final class KeyOnType<E extends Enum<E>> implements ValueType<KeyOn<E>> {
     private final ScalarType<KeyOn<E>> word;
 
     /** @param unnamed the constants that are words, in the order in which users are told of them */
-    KeyOnType(Class<E> type, List<E> unnamed) {
+    public KeyOnType(Class<E> type, List<E> unnamed) {
         this.type = type;
         unnamed.forEach(on -> words.put(KeyOn.word(on), on));
         String expected = String.join(", ", words.keySet()) + ", or one of the keys header, cookie, query";

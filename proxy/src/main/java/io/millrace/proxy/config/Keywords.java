@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * or without {@code -} and {@code _}, and the synonyms of YAML 1.1, nginx, HAProxy and Envoy.
  */
 @NullMarked
-final class Keywords {
+public final class Keywords {
 
     private static final int MAX_LENGTH = 64;
 
@@ -40,7 +40,7 @@ final class Keywords {
     private Keywords() {}
 
     /** The keyword that {@code text} spells, or null. */
-    static @Nullable String find(String text, Collection<String> keywords) {
+    public static @Nullable String find(String text, Collection<String> keywords) {
         if (keywords.contains(text)) {
             return text;
         }
@@ -55,12 +55,12 @@ final class Keywords {
     }
 
     /** Whether {@code text} spells {@code keyword}. */
-    static boolean is(String text, String keyword) {
+    public static boolean is(String text, String keyword) {
         return find(text, List.of(keyword)) != null;
     }
 
     /** The JSON Schema of these keywords. The {@code enum} is what editors offer for completion. */
-    static Map<String, Object> schema(Collection<String> keywords) {
+    public static Map<String, Object> schema(Collection<String> keywords) {
         List<String> spellings = keywords.stream().flatMap(Keywords::spellings).toList();
         List<Object> forms = new ArrayList<>();
         forms.add(Map.of("enum", keywords.stream().map(Keywords::literal).toList()));

@@ -14,10 +14,10 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * @param itemName what one item is called
  * @param loneItem whether a single item is the usual form, which messages and the reference then name first
  */
-record ListType<T>(String itemName, ValueType<T> item, int min, int max, boolean loneItem)
+public record ListType<T>(String itemName, ValueType<T> item, int min, int max, boolean loneItem)
         implements ValueType<List<Located<T>>> {
 
-    static <T> ListType<T> of(String itemName, ValueType<T> item, int min, int max) {
+    public static <T> ListType<T> of(String itemName, ValueType<T> item, int min, int max) {
         return new ListType<>(itemName, item, min, max, false);
     }
 

@@ -51,7 +51,7 @@ final class ListenerChecks {
             Map<InetSocketAddress, Map<InetSocketAddress, Spot>> others =
                     protocol == Protocol.UDP ? boundForDatagrams : bound;
             CrossChecks.present(listener.value().items(ListenerSpec.BIND)).forEach(bind -> checkBind(bind, others));
-            PolicySpec.namedPools(listener.value()).forEach(this::checkPool);
+            PolicySpec.listenerPools(listener.value()).forEach(this::checkPool);
             checkRoutes(listener, CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)));
             if (protocol != null) {
                 checkProtocol(listener, protocol);
@@ -114,7 +114,7 @@ final class ListenerChecks {
 
     private void checkRoutes(Located<Values> listener, List<Located<Values>> routes) {
         for (Located<Values> route : routes) {
-            PolicySpec.namedPools(route.value()).forEach(this::checkPool);
+            PolicySpec.routePools(route.value()).forEach(this::checkPool);
             PolicySpec.checkRoute(route, reading);
         }
         CrossChecks.refuseRepeated("name", CrossChecks.said(routes, RouteSpec.NAME), Function.identity(), reading);
@@ -153,12 +153,9 @@ final class ListenerChecks {
 
     /** Those that it names, of its own or by routes. */
     private static List<Located<String>> poolsOf(Values listener) {
-        Stream<Located<String>> own = Stream.ofNullable(listener.located(ListenerSpec.POOL));
         List<Located<Values>> routes = CrossChecks.present(listener.items(ListenerSpec.ROUTES));
-        Stream<Located<String>> split = Stream.concat(
-                        Stream.of(listener), routes.stream().map(Located::value))
-                .flatMap(owner -> SplitSpec.pools(owner).stream());
-        return Stream.concat(Stream.concat(own, split), CrossChecks.said(routes, RouteSpec.POOL).stream())
+        return Stream.concat(Stream.of(listener), routes.stream().map(Located::value))
+                .flatMap(PolicySpec::actionPools)
                 .filter(pool -> pool.value() != null)
                 .toList();
     }

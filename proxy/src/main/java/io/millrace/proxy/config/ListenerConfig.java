@@ -1,7 +1,10 @@
 package io.millrace.proxy.config;
 
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Bound addresses with the protocol spoken on them and where their traffic goes.
@@ -47,6 +50,17 @@ public record ListenerConfig(
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
+    }
+
+    /** The names of all pools that it, its routes and their policies use. */
+    public Set<String> pools() {
+        Set<String> pools = new HashSet<>(policies.pools());
+        Stream.ofNullable(pool).forEach(pools::add);
+        for (RouteConfig route : routes) {
+            pools.addAll(route.action().pools());
+            pools.addAll(route.policies().pools());
+        }
+        return pools;
     }
 
     /** A listener without policies or a bandwidth group. */

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The keys of a listener. */
-final class ListenerSpec {
+public final class ListenerSpec {
     private static final int MAX_BINDS = 64;
 
     static final Key<String> NAME =
@@ -23,7 +23,7 @@ final class ListenerSpec {
             Scalars.name("a pool"),
             "none",
             "Pool for all traffic. Required for tcp and udp; an alternative to routes for other protocols");
-    static final Key<List<Located<Values>>> ROUTES = Key.optional(
+    public static final Key<List<Located<Values>>> ROUTES = Key.optional(
             "routes",
             ListType.of("routes", RouteSpec.SECTION, 1, ConfigSpec.MAX_ROUTES),
             "none",
@@ -144,8 +144,7 @@ final class ListenerSpec {
                 .toList();
         List<RouteConfig> catchAll = onePool || !routes.isEmpty()
                 ? List.of()
-                : List.of(new RouteConfig(
-                        MatchConfig.of(null, null), null, PolicySpec.routeAction(listener), Policies.NONE));
+                : List.of(new RouteConfig(MatchConfig.of(null, null), null, pool, PolicySpec.listenerAction(listener)));
         return new ListenerConfig(
                 listener.of(NAME),
                 listener.items(BIND).stream().map(Located::value).toList(),

@@ -5,4 +5,4 @@ package io.millrace.proxy.config;
  *
  * @param value null when it was refused, or when the text says that there is none (off)
  */
-record Located<T>(T value, Spot spot) {}
+public record Located<T>(T value, Spot spot) {}

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of a route's {@code match}. */
 @NullMarked
-final class MatchSpec {
+public final class MatchSpec {
     private static final String HOST_FORM = "\\*|(?:\\*\\.)?" + Addresses.HOST_NAME + "\\.?|\\[[0-9A-Fa-f:.]+\\]";
     private static final String PATH_FORM = "=?/(?:[A-Za-z0-9._~!$&'()*+,;=:@/-]|%[0-9A-Fa-f]{2})*";
     private static final int MAX_HOST_LENGTH = 253;
@@ -75,6 +75,18 @@ final class MatchSpec {
     static final Section SECTION = new Section(List.of(HOST, PATH, PATH_REGEX, METHOD, HEADERS, QUERY));
 
     private MatchSpec() {}
+
+    /** Refuses the key {@code prefix} of a policy on a route that matches by a regular expression. */
+    public static void refusePrefix(
+            Values route, Key<Values> policy, Key<String> prefix, String instead, Reading reading) {
+        Values match = route.of(RouteSpec.MATCH);
+        Values section = route.of(policy);
+        if (match != null && match.says(PATH_REGEX) && section != null && section.says(prefix)) {
+            reading.refuse(
+                    section.located(prefix).spot(),
+                    "prefix on a route with path-regex, which matches no prefix (expected: " + instead + ")");
+        }
+    }
 
     private static <T> ListType<T> oneOrMore(String items, ValueType<T> item, int max) {
         return new ListType<>(items, item, 1, max, true);

@@ -8,13 +8,13 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** What a node of another type than expected is called. */
-final class NodeKind {
+public final class NodeKind {
     private static final Set<Tag> TEXT_TAGS = Set.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.ENV_TAG);
     private static final Set<String> NULL_SPELLINGS = Set.of("~", "Null", "NULL");
 
     private NodeKind() {}
 
-    static boolean mapping(Node node) {
+    public static boolean mapping(Node node) {
         return node instanceof MappingNode && node.getTag().equals(Tag.MAP);
     }
 
@@ -23,7 +23,7 @@ final class NodeKind {
     }
 
     /** A scalar whose text a type may parse: anything but null and unknown tags. */
-    static boolean text(Node node) {
+    public static boolean text(Node node) {
         return node instanceof ScalarNode && TEXT_TAGS.contains(node.getTag());
     }
 
@@ -34,7 +34,7 @@ final class NodeKind {
     }
 
     /** The message for a node that should have been something else. */
-    static String wrong(Node node, String expected) {
+    public static String wrong(Node node, String expected) {
         return wrong(node) + " (expected: " + expected + ")";
     }
 

@@ -9,7 +9,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** A section, or in its place {@code off}, which has no values, or {@code on}, which is the section without keys. */
-record OffOr(Section section) implements ValueType<Values> {
+public record OffOr(Section section) implements ValueType<Values> {
 
     private static final List<String> SWITCH = List.of("off", "on");
 

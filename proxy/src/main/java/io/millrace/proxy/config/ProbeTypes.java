@@ -12,7 +12,7 @@ import java.util.regex.PatternSyntaxException;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** The scalar types of a health check's question and of what it expects. */
-final class ProbeTypes {
+public final class ProbeTypes {
     private static final int MAX_TEXT = 1024;
     private static final int MAX_PATH = 4096;
     private static final String HOST_EXPECTED = "a host with or without port such as api.example.com";
@@ -67,7 +67,7 @@ final class ProbeTypes {
         });
     }
 
-    static ScalarType<StatusRange> status() {
+    public static ScalarType<StatusRange> status() {
         Pattern form = Pattern.compile(STATUS);
         Map<String, Object> schema = Map.of("anyOf", List.of(Scalars.wholeSchema(200, 599), Scalars.pattern(STATUS)));
         return new ScalarType<>(STATUS_EXPECTED, Set.of(Tag.INT, Tag.STR), schema, text -> {

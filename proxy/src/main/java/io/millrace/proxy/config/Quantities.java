@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Results saturate at {@link Long#MAX_VALUE}, so a huge value fails the caller's range check.
  */
 @NullMarked
-final class Quantities {
+public final class Quantities {
 
     private static final String DECIMAL = "(?:[0-9]{1,18}(?:\\.[0-9]{1,9})?|\\.[0-9]{1,9})";
 
@@ -62,7 +62,7 @@ final class Quantities {
     }
 
     /** A duration such as {@code 90s}, {@code 90 s}, {@code 1.5m} or {@code 1m30s}, in milliseconds. */
-    static long millis(String text, String expected) throws Refused {
+    public static long millis(String text, String expected) throws Refused {
         if (!matches(DURATION, text)) {
             // nginx reads a bare number as seconds, HAProxy as milliseconds.
             throw matches(NUMBER, text)
@@ -89,7 +89,7 @@ final class Quantities {
     }
 
     /** A size such as {@code 500}, {@code 64k}, {@code 64 KiB} or {@code 1.5MB}, in bytes. All units count in 1024. */
-    static long bytes(String text, String expected) throws Refused {
+    public static long bytes(String text, String expected) throws Refused {
         Matcher size = SIZE.matcher(text);
         if (text.length() > MAX_LENGTH || !size.matches()) {
             throw new Refused("not a size", expected);

@@ -20,7 +20,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
  * holds, so every value that is looked at counts, and nothing is read after {@value #MAX_VALUES}. The address pools and
  * services of {@code gtm} are kept in a compact form, and have a larger limit of their own.
  */
-final class Reading {
+public final class Reading {
     static final int MAX_PROBLEMS = 100;
     static final int MAX_VALUES = 150_000;
 
@@ -60,7 +60,7 @@ final class Reading {
     }
 
     /** Reports a value that is accepted but probably a mistake. The first 100 are kept. */
-    void warn(Spot spot, String message) {
+    public void warn(Spot spot, String message) {
         if (warnings.size() < MAX_PROBLEMS) {
             warnings.add(origin(spot).problem(message));
         }
@@ -82,7 +82,7 @@ final class Reading {
     }
 
     /** The error pages read so far. Thousands of routes may name the same file. */
-    Map<Path, byte[]> pages() {
+    public Map<Path, byte[]> pages() {
         return pages;
     }
 
@@ -97,17 +97,17 @@ final class Reading {
     }
 
     /** A problem at a mark, without a path. */
-    void refuse(Mark mark, String message) {
+    public void refuse(Mark mark, String message) {
         add(new ConfigProblem(file, mark.getLine() + 1, mark.getColumn() + 1, "", message));
     }
 
     /** A problem with the value at a spot. */
-    void refuse(Spot spot, String message) {
+    public void refuse(Spot spot, String message) {
         add(new ConfigProblem(file, spot.line(), spot.column(), spot.path(), message));
     }
 
     /** A problem with the text at a spot; its message is only made when it will be kept. */
-    void refuse(Spot spot, Refused refused, String value) {
+    public void refuse(Spot spot, Refused refused, String value) {
         if (problems.size() < MAX_PROBLEMS) {
             refuse(spot, refused.messageAt(spot.path(), value));
         } else {
@@ -116,7 +116,7 @@ final class Reading {
     }
 
     /** Whether one more value may be looked at; the first refusal is a problem at that value. */
-    boolean tryVisit(Node node, String path) {
+    public boolean tryVisit(Node node, String path) {
         values++;
         if (values == maxValues + 1) {
             refuse(

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The reason why a text is not a value of its type: what is wrong with it and what was expected. */
-final class Refused extends Exception {
+public final class Refused extends Exception {
     private static final int SHOWN_CHARACTERS = 60;
     private static final int SHOWN_WORDS = 12;
 
@@ -14,7 +14,7 @@ final class Refused extends Exception {
     private final String expected;
     private final transient Collection<String> known;
 
-    Refused(String problem, String expected) {
+    public Refused(String problem, String expected) {
         this(problem, expected, List.of(), true);
     }
 
@@ -54,14 +54,14 @@ final class Refused extends Exception {
     }
 
     /** A user's text in quotes, shortened and printable. */
-    static String quoted(String value) {
+    public static String quoted(String value) {
         boolean shortened = value.codePointCount(0, value.length()) > SHOWN_CHARACTERS;
         String shown = shortened ? value.substring(0, value.offsetByCodePoints(0, SHOWN_CHARACTERS)) + "…" : value;
         return "\"" + printable(shown.replace("\"", "\\\"")) + "\"";
     }
 
     /** A text with everything that a terminal could act on, or that looks like nothing, escaped. */
-    static String printable(String text) {
+    public static String printable(String text) {
         StringBuilder printable = new StringBuilder();
         text.codePoints().forEach(c -> {
             boolean plain = c < 0x80 ? c >= ' ' && c != 0x7f : Character.isLetterOrDigit(c) || c == '…';

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>RE2/J takes time proportional to the input times the size of the compiled program, so that size is limited.
  */
 @NullMarked
-final class RegexType {
+public final class RegexType {
     private static final int MAX_LENGTH = 1024;
     private static final int MAX_INSTRUCTIONS = 1000;
     private static final int MAX_EXPANDED_LENGTH = 200_000;
@@ -21,7 +21,7 @@ final class RegexType {
 
     private RegexType() {}
 
-    static ScalarType<Pattern> of(String expected) {
+    public static ScalarType<Pattern> of(String expected) {
         return Scalars.text(expected, MAX_LENGTH, "[\\x20-\\x7e]+", text -> compile(text, expected));
     }
 

@@ -7,12 +7,13 @@ import java.util.Set;
  * A match, with what happens to the requests that meet it.
  *
  * @param name null for a route without one
+ * @param pool null for a route with another action, which is then the first of its policies
  */
-public record RouteConfig(MatchConfig match, String name, ActionConfig action, Policies policies) {
+public record RouteConfig(MatchConfig match, String name, String pool, Policies policies) {
 
     /** A route to one pool, without policies. */
     public RouteConfig(String host, String path, String pool) {
-        this(MatchConfig.of(host, path), null, new ForwardConfig(pool), Policies.NONE);
+        this(MatchConfig.of(host, path), null, pool, Policies.NONE);
     }
 
     /** Its hosts as one text; null for any. */
@@ -30,8 +31,9 @@ public record RouteConfig(MatchConfig match, String name, ActionConfig action, P
      * apply on every route, so they count only where this route is exempt from them.
      */
     public boolean isProtected(Policies listener) {
-        boolean exempt = listener.all().stream().anyMatch(policy -> policy.protects() && skips(policy));
-        return exempt || action.protects() || policies.all().stream().anyMatch(PolicyConfig::protects);
+        return policies.all().stream().anyMatch(PolicyConfig::protects)
+                || listener.byType().entrySet().stream()
+                        .anyMatch(policy -> policy.getValue().protects() && policies.overrides(policy.getKey()));
     }
 
     /**
@@ -40,41 +42,21 @@ public record RouteConfig(MatchConfig match, String name, ActionConfig action, P
      */
     public Set<Object> checks(Policies listener) {
         Set<Object> checks = new HashSet<>();
-        AuthConfig listenerAuth = listener.find(AuthConfig.class);
-        if (listenerAuth != null && listenerAuth.protects() && !skipsListenerAuth()) {
-            checks.add(AuthConfig.class);
-        }
-        if (action.protects()) {
-            checks.add(action);
-        }
-        for (PolicyConfig policy : policies.all()) {
-            if (policy instanceof AuthConfig.Basic basic) {
-                checks.add(basic.users().path());
-            } else if (policy instanceof AuthConfig.Forward) {
-                // The service may decide by the path, so its verdict holds for this route only.
-                checks.add(match);
-            } else if (policy.protects() && !(policy instanceof RateLimitConfig)) {
-                checks.add(policy);
+        policies.inheritedFrom(listener).forEach((type, policy) -> {
+            if (isCheck(policy)) {
+                checks.add(type);
             }
-        }
+        });
+        policies.all().stream().filter(RouteConfig::isCheck).forEach(policy -> checks.add(policy.check(match)));
         return Set.copyOf(checks);
     }
 
-    /** Whether the route is exempt from this policy of its listener, because it sets the key to {@code off}. */
-    public boolean skips(PolicyConfig ofListener) {
-        return ofListener instanceof AuthConfig
-                ? skipsListenerAuth()
-                : policies.all().stream().anyMatch(own -> own instanceof PolicyOff off && off.cancels(ofListener));
+    private static boolean isCheck(PolicyConfig policy) {
+        return policy.protects() && policy.protection() != PolicyConfig.Protection.RATE_LIMIT;
     }
 
-    /** Whether the route has {@code auth: off}. */
-    public boolean skipsListenerAuth() {
-        return policies.find(AuthConfig.Off.class) != null;
-    }
-
-    /** Its one pool; null for a route with another action. */
-    public String pool() {
-        return action instanceof ForwardConfig forward ? forward.pool() : null;
+    public ActionConfig action() {
+        return pool == null ? (ActionConfig) policies.all().iterator().next() : new ForwardConfig(pool);
     }
 
     /** What it is called in logs and metrics: its name, or else its match, or else {@code *}. */
@@ -87,6 +69,6 @@ public record RouteConfig(MatchConfig match, String name, ActionConfig action, P
     }
 
     RouteConfig withMatch(MatchConfig other) {
-        return new RouteConfig(other, name, action, policies);
+        return new RouteConfig(other, name, pool, policies);
     }
 }

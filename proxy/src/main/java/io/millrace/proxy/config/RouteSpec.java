@@ -25,9 +25,6 @@ final class RouteSpec {
 
     static RouteConfig build(Values route) {
         return new RouteConfig(
-                MatchSpec.build(route.of(MATCH)),
-                route.of(NAME),
-                PolicySpec.routeAction(route),
-                PolicySpec.routePolicies(route));
+                MatchSpec.build(route.of(MATCH)), route.of(NAME), route.of(POOL), PolicySpec.routePolicies(route));
     }
 }

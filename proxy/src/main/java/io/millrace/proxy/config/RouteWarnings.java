@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import com.google.re2j.Pattern;
+import io.millrace.proxy.config.PolicyConfig.Protection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ final class RouteWarnings {
         Map<String, List<RouteEntry>> guarded = new HashMap<>();
         byRoute.stream()
                 .flatMap(List::stream)
-                .filter(entry -> !guards(routes.get(entry.route())).isEmpty())
+                .filter(entry -> routes.get(entry.route()).isProtected(Policies.NONE))
                 .forEach(entry -> guarded.computeIfAbsent(entry.host(), host -> new ArrayList<>())
                         .add(entry));
         for (String host : byRoute.stream()
@@ -168,12 +169,6 @@ final class RouteWarnings {
                 .flatMap(start -> second.examples().stream().map(start::concat));
     }
 
-    private static List<PolicyConfig> guards(RouteConfig route) {
-        return Stream.concat(Stream.of(route.action()), route.policies().all().stream())
-                .filter(PolicyConfig::protects)
-                .toList();
-    }
-
     /** Whether {@code rival} serves what {@code guarded} protects, without a like guard or an {@code off} for it. */
     private static boolean exposes(RouteConfig rival, RouteConfig guarded) {
         return !missingGuards(rival, guarded).isEmpty() && servesTheSame(rival.action(), guarded.action());
@@ -181,31 +176,32 @@ final class RouteWarnings {
 
     /** A route that only refuses does not show what it protects, so any backend or directory counts. */
     private static boolean servesTheSame(ActionConfig rival, ActionConfig guarded) {
-        if (rival instanceof StaticConfig files) {
-            return guarded.protects()
-                    || (guarded instanceof StaticConfig other && other.root().equals(files.root()));
-        }
-        return guarded.protects() ? !rival.pools().isEmpty() : !Collections.disjoint(rival.pools(), guarded.pools());
+        return guarded.protects()
+                ? !rival.sources().isEmpty()
+                : !Collections.disjoint(rival.sources(), guarded.sources());
     }
 
-    /** Authentication or an allow list stands in for any guard: such a route is meant for insiders. */
-    private static List<PolicyConfig> missingGuards(RouteConfig rival, RouteConfig guarded) {
-        List<PolicyConfig> own = guards(rival);
-        boolean forInsiders = own.stream()
-                .anyMatch(guard -> guard instanceof AuthConfig
-                        || (guard instanceof RouteAccessConfig access
-                                && !access.lists().allow().isEmpty()));
-        boolean limited = rival.policies().find(RateLimitConfig.class) != null;
-        return guards(guarded).stream()
-                .filter(guard -> !forInsiders && !own.contains(guard) && !rival.skips(guard))
-                .filter(guard -> !(limited && guard instanceof RateLimitConfig))
-                .toList();
+    /** Their keys. Authentication or an allow list stands in for any guard: such a route is meant for insiders. */
+    private static List<String> missingGuards(RouteConfig rival, RouteConfig guarded) {
+        Policies own = rival.policies();
+        List<Protection> kinds = own.all().stream().map(PolicyConfig::protection).toList();
+        if (kinds.contains(Protection.AUTHENTICATION) || kinds.contains(Protection.ALLOW)) {
+            return List.of();
+        }
+        List<String> keys = new ArrayList<>();
+        guarded.policies().byType().forEach((type, guard) -> {
+            PolicyConfig like = own.byType().get(type);
+            boolean covered = like != null && (like.isOff() || like.equals(guard));
+            boolean limited = guard.protection() == Protection.RATE_LIMIT && kinds.contains(Protection.RATE_LIMIT);
+            if (guard.protects() && !covered && !limited) {
+                keys.add(type.key().name());
+            }
+        });
+        return keys;
     }
 
     private String describe(RouteEntry guarded, RouteEntry rival, RouteConditions conditions, String path) {
-        List<String> keys = missingGuards(routes.get(rival.route()), routes.get(guarded.route())).stream()
-                .map(guard -> guard.describe().substring(0, guard.describe().indexOf(':')))
-                .toList();
+        List<String> keys = missingGuards(routes.get(rival.route()), routes.get(guarded.route()));
         String method =
                 conditions.methods().isEmpty() ? "" : conditions.methods().get(0) + " ";
         return "a request such as " + Refused.quoted(method + rival.host() + path) + " bypasses this route's "

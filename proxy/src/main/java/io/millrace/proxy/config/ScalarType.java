@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  * @param form the JSON Schema of the value without variables
  * @param scope where in the text environment variables are expanded
  */
-record ScalarType<T>(String expected, Set<Tag> tags, Map<String, Object> form, Parse<T> parse, Variables.Scope scope)
+public record ScalarType<T>(String expected, Set<Tag> tags, Map<String, Object> form, Parse<T> parse, Variables.Scope scope)
         implements ValueType<T> {
 
     static final Map<String, Object> WITH_VARIABLE = Map.of("type", "string", "pattern", "\\$\\{");
@@ -24,18 +24,18 @@ record ScalarType<T>(String expected, Set<Tag> tags, Map<String, Object> form, P
     private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,18}\\.[0-9]{1,18}");
 
     /** A type with a fixed syntax, in which variables are expanded. Free text is made by {@link Scalars#text}. */
-    ScalarType(String expected, Set<Tag> tags, Map<String, Object> form, Parse<T> parse) {
+    public ScalarType(String expected, Set<Tag> tags, Map<String, Object> form, Parse<T> parse) {
         this(expected, tags, form, parse, Variables.Scope.ANYWHERE);
     }
 
     /** The step from text to value. */
     @FunctionalInterface
-    interface Parse<T> {
+    public interface Parse<T> {
         T value(String text) throws Refused;
     }
 
     /** This type with environment variables expanded in {@code other}. */
-    ScalarType<T> expanding(Variables.Scope other) {
+    public ScalarType<T> expanding(Variables.Scope other) {
         return new ScalarType<>(expected, tags, form, parse, other);
     }
 

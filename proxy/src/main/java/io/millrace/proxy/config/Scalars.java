@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** The scalar types of a configuration: whole numbers, durations, sizes, words, switches. Ranges include both ends. */
-final class Scalars {
+public final class Scalars {
     private static final int MAX_NAME_LENGTH = 64;
     private static final List<String> BOOLEANS = List.of("true", "false");
 
     private Scalars() {}
 
-    static ScalarType<Integer> whole(int min, int max) {
+    public static ScalarType<Integer> whole(int min, int max) {
         String expected = "a whole number " + min + ".." + max;
         return new ScalarType<>(
                 expected, Set.of(Tag.INT), wholeSchema(min, max), text -> whole(text, min, max, expected));
@@ -40,7 +40,7 @@ final class Scalars {
     }
 
     /** A whole number of percent, with or without the sign: {@code 20} or {@code 20%}. */
-    static ScalarType<Integer> withOptionalPercentSign(ScalarType<Integer> number) {
+    public static ScalarType<Integer> withOptionalPercentSign(ScalarType<Integer> number) {
         return new ScalarType<>(
                 number.expected(),
                 number.tags(),
@@ -52,19 +52,19 @@ final class Scalars {
                                         : text));
     }
 
-    static int whole(String text, long min, long max, String expected) throws Refused {
+    public static int whole(String text, long min, long max, String expected) throws Refused {
         return (int) inRange(Quantities.whole(text, expected), min, max, expected);
     }
 
     /** A duration such as {@code 500ms}, {@code 2s}, {@code 1m}, {@code 1h}; the bounds are written the same way. */
-    static ScalarType<Duration> duration(String min, String max) {
+    public static ScalarType<Duration> duration(String min, String max) {
         String expected = "a duration " + min + ".." + max + " such as 500ms, 2s, 1m, 1h";
         return new ScalarType<>(
                 expected, Set.of(Tag.STR), durationSchema(), text -> duration(text, min, max, expected));
     }
 
     /** A duration, or the word {@code off}, which must also be the default. */
-    static ScalarType<Duration> offOrDuration(String min, String max) {
+    public static ScalarType<Duration> offOrDuration(String min, String max) {
         String expected = "off or a duration " + min + ".." + max + " such as 500ms, 2s, 1m, 1h";
         return new ScalarType<>(
                 expected,
@@ -84,7 +84,7 @@ final class Scalars {
     }
 
     /** Bytes as {@code 500}, {@code 64KiB}, {@code 1MiB}; the bounds are written the same way. */
-    static ScalarType<Integer> size(String min, String max) {
+    public static ScalarType<Integer> size(String min, String max) {
         String expected = "a size " + min + ".." + max + " such as 500, 64KiB, 1MiB";
         Map<String, Object> schema =
                 ConfigSchema.anyOf(integerSchema(bytes(min), bytes(max)), pattern(Quantities.SIZE_FORM));
@@ -104,7 +104,7 @@ final class Scalars {
                         : inRange(Quantities.bytes(text, expected), bytes(min), bytes(max), expected));
     }
 
-    static int size(String text, String min, String max, String expected) throws Refused {
+    public static int size(String text, String min, String max, String expected) throws Refused {
         return (int) inRange(Quantities.bytes(text, expected), bytes(min), bytes(max), expected);
     }
 
@@ -116,7 +116,7 @@ final class Scalars {
         }
     }
 
-    static ScalarType<Boolean> bool() {
+    public static ScalarType<Boolean> bool() {
         String expected = "true or false";
         Map<String, Object> schema = ConfigSchema.anyOf(Map.of("type", "boolean"), Keywords.schema(BOOLEANS));
         return new ScalarType<>(expected, Set.of(Tag.BOOL), schema, text -> {
@@ -129,7 +129,7 @@ final class Scalars {
     }
 
     /** One of the constants of an enum, each written as {@code word} says. */
-    static <E extends Enum<E>> ScalarType<E> oneOf(Class<E> type, Function<E, String> word) {
+    public static <E extends Enum<E>> ScalarType<E> oneOf(Class<E> type, Function<E, String> word) {
         Map<String, E> byWord = new LinkedHashMap<>();
         for (E constant : type.getEnumConstants()) {
             byWord.put(word.apply(constant), constant);
@@ -145,12 +145,12 @@ final class Scalars {
     }
 
     /** One of the constants of an enum, written in lower case with {@code -} for {@code _}. */
-    static <E extends Enum<E>> ScalarType<E> oneOf(Class<E> type) {
+    public static <E extends Enum<E>> ScalarType<E> oneOf(Class<E> type) {
         return oneOf(type, constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
     /** The name of a listener, pool, zone or node. */
-    static ScalarType<String> name(String what) {
+    public static ScalarType<String> name(String what) {
         String expected = "the name of " + what + ": letters, digits, '.', '_', '-', at most " + MAX_NAME_LENGTH;
         return text(expected, MAX_NAME_LENGTH, "[A-Za-z0-9][A-Za-z0-9._-]*", text -> text)
                 .expanding(Variables.Scope.ANYWHERE);
@@ -162,7 +162,7 @@ final class Scalars {
      *
      * <p>Limits: longer text is refused before it is matched, since matching takes stack by length.
      */
-    static <T> ScalarType<T> text(String expected, int maxLength, String regex, ScalarType.Parse<T> parse) {
+    public static <T> ScalarType<T> text(String expected, int maxLength, String regex, ScalarType.Parse<T> parse) {
         Pattern form = Pattern.compile(regex);
         Map<String, Object> schema = new LinkedHashMap<>(pattern(regex));
         schema.put("type", List.of("string", "number", "boolean"));
@@ -183,7 +183,7 @@ final class Scalars {
                 Variables.Scope.NOWHERE);
     }
 
-    static long inRange(long value, long min, long max, String expected) throws Refused {
+    public static long inRange(long value, long min, long max, String expected) throws Refused {
         if (value < min || value > max) {
             throw new Refused("out of range", expected);
         }
@@ -191,7 +191,7 @@ final class Scalars {
     }
 
     /** The schema of a keyword or another value. */
-    static Map<String, Object> wordOr(String word, Map<String, Object> other) {
+    public static Map<String, Object> wordOr(String word, Map<String, Object> other) {
         return ConfigSchema.anyOf(Keywords.schema(List.of(word)), other);
     }
 

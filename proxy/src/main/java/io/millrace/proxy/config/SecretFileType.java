@@ -20,7 +20,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
  * @param parser throws {@link IllegalArgumentException} with a message that does not quote the content
  */
 @NullMarked
-record SecretFileType<T>(Function<String, T> parser) implements ValueType<T> {
+public record SecretFileType<T>(Function<String, T> parser) implements ValueType<T> {
 
     private static final int MAX_KIBIBYTES = 16;
     private static final FileType PATH = new FileType();
@@ -40,13 +40,13 @@ record SecretFileType<T>(Function<String, T> parser) implements ValueType<T> {
     }
 
     /** The text of a file. Throws {@link IllegalArgumentException} with the reason if it cannot be read. */
-    static String text(Path file, int maxKibibytes) {
+    public static String text(Path file, int maxKibibytes) {
         String text = new String(bytes(file, maxKibibytes), StandardCharsets.UTF_8);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** As {@link #text}, without decoding. */
-    static byte[] bytes(Path file, int maxKibibytes) {
+    public static byte[] bytes(Path file, int maxKibibytes) {
         // Opening a named pipe would block the reload.
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new IllegalArgumentException("not a regular file");

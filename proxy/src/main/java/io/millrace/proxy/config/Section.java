@@ -13,9 +13,9 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** A group of keys with their values; no other key is taken, and none twice. */
-final class Section implements ValueType<Values> {
+public final class Section implements ValueType<Values> {
     static final String EXTENSION_PREFIX = "x-";
-    static final List<String> OFF_WORDS = List.of("off", "none");
+    public static final List<String> OFF_WORDS = List.of("off", "none");
 
     /** Holds the place of a section that is off until duplicate keys are found; see {@link Values#isOff}. */
     private static final Object SWITCHED_OFF = new Object();
@@ -25,12 +25,12 @@ final class Section implements ValueType<Values> {
     private final Map<String, Object> schemaRules;
     private final List<DependentDefault> defaults;
 
-    Section(List<Key<?>> keys) {
+    public Section(List<Key<?>> keys) {
         this(keys, Map.of());
     }
 
     /** A section with rules between its keys, which the schema states and somebody else checks. */
-    Section(List<Key<?>> keys, Map<String, Object> schemaRules) {
+    public Section(List<Key<?>> keys, Map<String, Object> schemaRules) {
         this(keys, schemaRules, List.of());
     }
 
@@ -144,7 +144,7 @@ final class Section implements ValueType<Values> {
     }
 
     /** The message for a key that must be there. */
-    static String missing(Key<?> key) {
+    public static String missing(Key<?> key) {
         return new Refused("missing key", key.type().expected()).message(key.name());
     }
 

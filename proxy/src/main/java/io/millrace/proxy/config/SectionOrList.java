@@ -8,7 +8,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 
 /** A section, or a list of at most {@code max} of them. Unlike in a {@link ListType}, the single form is the usual one. */
 @NullMarked
-record SectionOrList(Section section, int max) implements ValueType<List<Located<Values>>> {
+public record SectionOrList(Section section, int max) implements ValueType<List<Located<Values>>> {
 
     @Override
     public @Nullable List<Located<Values>> read(Node node, String path, Reading reading) {

@@ -10,7 +10,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
  *
  * @param main the key that the short form is about; the section's only required one
  */
-record ShortForm<T>(Section section, Key<T> main) implements ValueType<Values> {
+public record ShortForm<T>(Section section, Key<T> main) implements ValueType<Values> {
 
     @Override
     public Values read(Node node, String path, Reading reading) {

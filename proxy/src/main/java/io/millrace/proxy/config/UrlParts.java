@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The value types for the hosts, paths and URLs of redirects and rewrites. No variable can choose their host. */
 @NullMarked
-final class UrlParts {
+public final class UrlParts {
 
     private static final int MAX_LENGTH = 2048;
 
@@ -29,7 +29,7 @@ final class UrlParts {
 
     private UrlParts() {}
 
-    static ScalarType<ValueTemplate> host() {
+    public static ScalarType<ValueTemplate> host() {
         return Scalars.text(HOST_EXPECTED, MAX_LENGTH, "[!-~]+", text -> {
                     ValueTemplate host = ValueTemplate.parse(text, ValueTemplate.Phase.REQUEST);
                     if (!matches(HOST_FORM, host)) {
@@ -40,7 +40,7 @@ final class UrlParts {
                 .expanding(Variables.Scope.ANYWHERE);
     }
 
-    static ScalarType<ValueTemplate> location() {
+    public static ScalarType<ValueTemplate> location() {
         return Scalars.text(LOCATION_EXPECTED, MAX_LENGTH, "[!-\\[\\]-~]+", text -> {
                     ValueTemplate location = ValueTemplate.parse(text, ValueTemplate.Phase.REQUEST);
                     if (!matches(ABSOLUTE, location)
@@ -52,7 +52,7 @@ final class UrlParts {
                 .expanding(Variables.Scope.ANYWHERE);
     }
 
-    static ScalarType<String> prefix() {
+    public static ScalarType<String> prefix() {
         return Scalars.text(PREFIX_EXPECTED, MAX_LENGTH, "/[A-Za-z0-9._~!$&'()*+,;=:@/%-]*", text -> {
             checkPath(text, PREFIX_EXPECTED);
             return text;
@@ -60,7 +60,7 @@ final class UrlParts {
     }
 
     /** Refuses what no request may have in its path: a broken escape, or a segment that climbs. */
-    static void checkPath(String path, String expected) throws Refused {
+    public static void checkPath(String path, String expected) throws Refused {
         if (path.replaceAll("%[0-9A-Fa-f]{2}", "").contains("%")) {
             throw new Refused("% without two hexadecimal digits in", expected);
         }

@@ -38,7 +38,7 @@ public record ValueTemplate(String text, List<LogPart> parts) {
             LogField.RESPONSE_MS);
 
     /** When a template is filled in, which decides the variables that it may use. */
-    enum Phase {
+    public enum Phase {
         REQUEST,
         RESPONSE
     }
@@ -51,7 +51,7 @@ public record ValueTemplate(String text, List<LogPart> parts) {
         return new ValueTemplate(text, List.of(new LogPart.Literal(text)));
     }
 
-    static ValueTemplate parse(String text, Phase phase) throws Refused {
+    public static ValueTemplate parse(String text, Phase phase) throws Refused {
         List<LogPart> parts = new ArrayList<>();
         StringBuilder literal = new StringBuilder();
         int at = 0;

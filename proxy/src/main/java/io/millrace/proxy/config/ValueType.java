@@ -4,7 +4,7 @@ import java.util.Map;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /** A kind of value: how it is read, what it is called when something else stands there, and its JSON Schema. */
-interface ValueType<T> {
+public interface ValueType<T> {
 
     /** The value of a node; null when it was refused, in which case the reading knows why. */
     T read(Node node, String path, Reading reading);

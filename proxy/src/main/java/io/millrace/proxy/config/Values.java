@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The values of a section by key; what the file does not say is the key's default. */
-final class Values {
+public final class Values {
     static final Values NONE = new Values(Map.of());
 
     private final Map<String, Located<?>> byName;
@@ -16,11 +16,11 @@ final class Values {
     private final Set<String> switchedOff;
 
     /** The values by the name of their key, each of its key's type, as {@link Section} makes sure. */
-    Values(Map<String, Located<?>> byName) {
+    public Values(Map<String, Located<?>> byName) {
         this(byName, Set.of());
     }
 
-    Values(Map<String, Located<?>> byName, Set<String> switchedOff) {
+    public Values(Map<String, Located<?>> byName, Set<String> switchedOff) {
         this(byName, Map.of(), switchedOff);
     }
 
@@ -32,20 +32,20 @@ final class Values {
 
     /** The value or its default; null without either and for a value that was refused. */
     @SuppressWarnings("unchecked")
-    <T> T of(Key<T> key) {
+    public <T> T of(Key<T> key) {
         Located<T> located = located(key);
         return located == null ? (T) defaults.getOrDefault(key.name(), key.defaultValue()) : located.value();
     }
 
     /** The items of a list, none when there is no list. */
-    <T> List<Located<T>> items(Key<List<Located<T>>> key) {
+    public <T> List<Located<T>> items(Key<List<Located<T>>> key) {
         List<Located<T>> items = of(key);
         return items == null ? List.of() : items;
     }
 
     /** What the file says; null when it says nothing. */
     @SuppressWarnings("unchecked")
-    <T> Located<T> located(Key<T> key) {
+    public <T> Located<T> located(Key<T> key) {
         return (Located<T>) byName.get(key.name());
     }
 
@@ -75,7 +75,7 @@ final class Values {
         return switchedOff.contains(key.name());
     }
 
-    boolean says(Key<?> key) {
+    public boolean says(Key<?> key) {
         return byName.containsKey(key.name());
     }
 }

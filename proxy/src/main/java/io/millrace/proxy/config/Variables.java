@@ -15,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * <p>Limits: {@value #MAX_LENGTH} characters before and after expansion, and {@value #MAX_DEPTH} nested defaults.
  */
 @NullMarked
-final class Variables {
+public final class Variables {
 
     /** Where in a value variables are expanded. */
-    enum Scope {
+    public enum Scope {
         /** Commands, patterns and other free text. */
         NOWHERE,
         /** File paths. */

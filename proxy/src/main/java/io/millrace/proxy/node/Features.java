@@ -14,10 +14,26 @@ public final class Features implements Extensions.Provider {
 
     @Override
     public List<Extension> extensions() {
-        return List.of(
-                // Features start in this order and stop in reverse.
+        Extension[] all = {
+            // Features start in this order and stop in reverse.
 
-                // Route policies.
-                );
+            // Route policies. Within a phase they run in this order.
+            new io.millrace.proxy.feature.policy.split.SplitSpec(),
+            new io.millrace.proxy.feature.policy.redirect.RedirectSpec(),
+            new io.millrace.proxy.feature.policy.respond.RespondSpec(),
+            new io.millrace.proxy.feature.policy.files.StaticSpec(),
+            new io.millrace.proxy.feature.policy.access.RouteAccessSpec(),
+            new io.millrace.proxy.feature.policy.ratelimit.RateLimitSpec(),
+            new io.millrace.proxy.feature.policy.auth.AuthSpec(),
+            new io.millrace.proxy.feature.policy.maxbody.BodyLimitSpec(),
+            new io.millrace.proxy.feature.policy.rewrite.RewriteSpec(),
+            new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfRequests(),
+            new io.millrace.proxy.feature.policy.timeouts.RouteTimeoutsSpec(),
+            new io.millrace.proxy.feature.policy.retries.RetriesSpec(),
+            new io.millrace.proxy.feature.policy.errorpages.ErrorPagesPolicy(),
+            new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfResponses(),
+            new io.millrace.proxy.feature.policy.compression.CompressionSpec(),
+        };
+        return List.of(all);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.traffic.listener.BoundSocket;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

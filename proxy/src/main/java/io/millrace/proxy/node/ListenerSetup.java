@@ -11,7 +11,6 @@ import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.TracingConfig;
 import io.millrace.proxy.config.UdpConfig;
-import io.millrace.proxy.feature.policy.guard.AccessList;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
@@ -62,7 +61,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
 
     /** Who is let in; null for everybody. */
     private static Networks clientsOrNull(AccessConfig access) {
-        return access == null ? null : AccessList.clients(access);
+        return access == null ? null : Networks.allowedBy(access);
     }
 
     /** What TLS carries has no hosts of its own to choose a pool by, if it is not HTTP. */

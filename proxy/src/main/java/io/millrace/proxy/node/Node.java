@@ -20,6 +20,7 @@ import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;

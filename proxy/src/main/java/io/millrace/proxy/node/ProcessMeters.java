@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.net.loop.BufferMemory;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.stats.tally.Ledger;
 import io.millrace.proxy.stats.tally.Phase;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.MatchConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.feature.policy.guard.RequestConditions;
+import io.millrace.proxy.traffic.policy.RequestConditions;
 import io.millrace.proxy.traffic.route.Route;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.HeadRules;

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-final class ConfigReaderTest {
+public final class ConfigReaderTest {
     static final Path EXAMPLE = Path.of("..", "examples", "millrace.yaml");
 
     @TempDir
@@ -871,7 +871,7 @@ final class ConfigReaderTest {
                 new InetSocketAddress(address, port), null, Resolve.ALL, weight, AdminState.READY, null);
     }
 
-    static Config valid(String yaml) {
+    public static Config valid(String yaml) {
         ConfigReader.Result result = ConfigReader.read("t.yaml", yaml.getBytes(StandardCharsets.UTF_8));
         assertThat(result).isInstanceOf(ConfigReader.Valid.class);
         return ((ConfigReader.Valid) result).config();

@@ -2,17 +2,16 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The keys of matches, access lists, rate limits and authentication. */
-final class GuardSpecsTest {
+/** The keys of matches and access lists. */
+public final class GuardSpecsTest {
 
     /** The keys of the first route begin at line 7, column 20. */
-    private static String file(String... routes) {
+    public static String file(String... routes) {
         StringBuilder file = new StringBuilder("""
                 pools: [ { name: p, endpoints: [ a:80 ] } ]
                 listeners:
@@ -41,47 +40,18 @@ final class GuardSpecsTest {
             match: { query: { a: { regex: b, present: true } } }   | 41 | either regex or present
             access: {}                                             | 28 | empty access
             access: { allow: 10.0.0.1/8 }                          | 37 | 10.0.0.0/8
-            rate-limit: { rate: 100 }                              | 40 | such as 100/s
-            rate-limit: { rate: 0/s }                              | 40 | out of range
-            rate-limit: { rate: 1/fortnight }                      | 40 | such as 100/s
-            rate-limit: { rate: 1/d, burst: 1000000 }              | 52 | burst too large
-            rate-limit: { rate: 1/s, by: header }                  | 49 | one of the keys header
-            rate-limit: { burst: 5 }                               | 32 | missing key "rate"
-            auth: {}                                               | 26 | either basic or forward
-            auth: on                                               | 26 | basic, forward
-            auth: { basic: { users-file: missing } }               | 49 | no such file
-            auth: { forward: { pool: q } }                         | 45 | unknown pool "q"
-            auth: { forward: { pool: p, copy-headers: [ Host ] } } | 64 | cannot copy header
-            auth: { forward: { pool: p, sign-in: id.test } }       | 57 | a URL such as
-            auth: { forward: { pool: p, host: "a:70000" } }        | 54 | a port
             """)
     void reportsAMistakeOnceWithItsPosition(String keys, int column, String message) {
+        assertMistake(keys, column, message);
+    }
+
+    /** Asserts that a route with these keys has one problem. */
+    public static void assertMistake(String keys, int column, String message) {
         assertThat(Samples.problems(file(keys), Map.of()))
                 .singleElement()
                 .asString()
                 .startsWith("t.yaml:7:" + column + ": ")
                 .contains(message);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "100/s, 100, 1",
-        "10/m, 10, 60",
-        "10r/m, 10, 60",
-        "5/hour, 5, 3600",
-        "20/10s, 20, 10",
-        "1_000/d, 1000, 86400"
-    })
-    void readsARateAndAllowsItsNumberAtOnce(String rate, int requests, int seconds) {
-        RouteConfig route = ConfigReaderTest.valid(file("rate-limit: { rate: " + rate + " }"))
-                .listeners()
-                .get(0)
-                .routes()
-                .get(0);
-
-        assertThat(route.policies().all())
-                .containsExactly(new RateLimitConfig(
-                        RateLimitConfig.By.SOURCE, null, requests, Duration.ofSeconds(seconds), requests, 50_000));
     }
 
     @Test

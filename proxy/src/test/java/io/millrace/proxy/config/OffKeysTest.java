@@ -124,7 +124,7 @@ final class OffKeysTest {
                 && ListenerSpec.SECTION.keys().stream()
                         .anyMatch(outer -> outer.name().equals(key.name()))
                 && !PolicySpec.actionKeys().contains(key)
-                && !key.equals(RewriteSpec.KEY);
+                && !key.name().equals("rewrite");
         return byDefault || inherited || (" " + BASE.get(parent(path))).contains(" " + key.name() + ": ");
     }
 

@@ -76,6 +76,7 @@ class RouteActionsConfigTest {
         assertThat(route.policies().all())
                 .map(PolicyConfig::describe)
                 .containsExactly(
+                        "split: pool p weight 5",
                         "max-body: 1024 bytes",
                         "rewrite: prefix to /, host to h",
                         "request-headers: remove X-*, set Authorization",

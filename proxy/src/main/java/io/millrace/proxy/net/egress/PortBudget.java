@@ -1,6 +1,5 @@
 package io.millrace.proxy.net.egress;
 
-import io.millrace.proxy.config.AuthConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.EndpointLimits;
@@ -8,7 +7,6 @@ import io.millrace.proxy.config.LinkConfig;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.ZoneConfig;
@@ -20,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -65,18 +62,7 @@ public final class PortBudget {
             return;
         }
         long limit = listener.maxConnections() == 0 ? UNLIMITED : listener.maxConnections();
-        Stream<String> authPools = Stream.concat(
-                        Stream.of(listener.policies()),
-                        listener.routes().stream().map(RouteConfig::policies))
-                .flatMap(policies -> Stream.ofNullable(policies.find(AuthConfig.Forward.class)))
-                .map(AuthConfig.Forward::pool);
-        Stream.of(
-                        Stream.ofNullable(listener.pool()),
-                        listener.routes().stream().flatMap(route -> route.action().pools().stream()),
-                        authPools)
-                .flatMap(pools -> pools)
-                .distinct()
-                .forEach(pool -> connections.merge(pool, limit, Long::sum));
+        listener.pools().forEach(pool -> connections.merge(pool, limit, Long::sum));
     }
 
     private void check(PoolConfig pool, ZoneConfig zone) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.client;
 
+import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.Cidr;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -60,6 +61,11 @@ public final class Networks {
         for (boolean isIn : parts.values()) {
             inside[part++] = isIn;
         }
+    }
+
+    /** The addresses that an access list allows. */
+    public static Networks allowedBy(AccessConfig lists) {
+        return new Networks(lists.allow(), lists.deny(), lists.allow().isEmpty());
     }
 
     /** Whether an address is in. An IPv4 address that is written as IPv6 ({@code ::ffff:10.0.0.1}) is the IPv4 address. */

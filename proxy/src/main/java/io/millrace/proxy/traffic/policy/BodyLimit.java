@@ -12,9 +12,9 @@ public final class BodyLimit implements RequestFilter {
             .failure("body_too_large")
             .build();
 
-    public BodyLimit(long maxBytes, PolicyScope scope) {
+    public BodyLimit(long maxBytes, PolicyCounter rejected) {
         this.maxBytes = maxBytes;
-        this.rejected = scope.counter("max-body", "rejected");
+        this.rejected = rejected;
     }
 
     @Override

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds and resolves {@code .} and {@code ..} in a path that starts with a slash, and keeps all its escapes. */
 @NullMarked
-final class DotSegments {
+public final class DotSegments {
 
     private DotSegments() {}
 
@@ -50,7 +50,7 @@ final class DotSegments {
      * Whether any backend could read a segment as {@code ..}: one that takes {@code %2F}, a backslash or {@code %5C} for
      * a slash, or that ignores parameters after a semicolon.
      */
-    static boolean mayClimb(byte[] path, int from, int to) {
+    public static boolean mayClimb(byte[] path, int from, int to) {
         // The dots at the start of the segment; -1 once it has anything else.
         int dots = 0;
         for (int at = from; at < to; at += width(path, at, to)) {
@@ -84,12 +84,12 @@ final class DotSegments {
     }
 
     /** The length of the character or escape at this offset. */
-    static int width(byte[] path, int at, int to) {
+    public static int width(byte[] path, int at, int to) {
         return path[at] == '%' && to - at > 2 ? 3 : 1;
     }
 
     /** The character at this offset, decoded if it is an escape. */
-    static int octet(byte[] path, int at, int to) {
+    public static int octet(byte[] path, int at, int to) {
         return width(path, at, to) == 1
                 ? path[at]
                 : Character.digit(path[at + 1], 16) << 4 | Character.digit(path[at + 2], 16);

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** How a client's text is written so that it stays a value where it is put. */
 @NullMarked
-enum Escaping {
+public enum Escaping {
     /** For plain text, and for headers, where {@link Head#add} replaces control characters. */
     NONE,
     /** For a request's own path and query, whose structure and escapes are kept. Browsers read a backslash as a slash. */
@@ -20,7 +20,7 @@ enum Escaping {
 
     private static final String HEX = "0123456789ABCDEF";
 
-    void write(byte[] text, int from, int to, TextBuffer out) {
+    public void write(byte[] text, int from, int to, TextBuffer out) {
         if (this == NONE) {
             out.add(text, from, to);
             return;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record Forwarding(
-        List<HeaderEdits> edits,
+        List<RequestEdit> edits,
         @Nullable BodyLimit bodyLimit,
         RouteTimeouts timeouts,
         @Nullable Retries retries) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A way to make a new path from a request's. */
 @NullMarked
-interface PathChange {
+public interface PathChange {
 
     /**
      * Writes the new path, which may have a query, to the empty {@code out}. The old one starts with a slash and has no dot

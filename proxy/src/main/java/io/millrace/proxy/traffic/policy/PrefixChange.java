@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * the rest keeps its escapes. Immutable; allocates nothing.
  */
 @NullMarked
-final class PrefixChange implements PathChange {
+public final class PrefixChange implements PathChange {
 
     /** The segments of each of the route's paths, longest first. */
     private final byte[][][] prefixes;
@@ -19,7 +19,7 @@ final class PrefixChange implements PathChange {
     private final byte[] replacement;
 
     /** {@code matched} holds the route's paths as the configuration has them; it is empty for a route without one. */
-    PrefixChange(List<String> matched, String replacement) {
+    public PrefixChange(List<String> matched, String replacement) {
         this.prefixes = matched.stream()
                 .map(PrefixChange::segments)
                 .sorted(Comparator.comparingInt(segments -> -segments.length))

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** An action that sends the request to a backend. */
 @NullMarked
-public sealed interface ProxyAction extends Action permits Forward, Split {
+public non-sealed interface ProxyAction extends Action {
 
     Pool pool(Request request);
 }

@@ -218,7 +218,7 @@ public final class Request {
         return -1;
     }
 
-    Owner owner() {
+    public Owner owner() {
         return owner;
     }
 

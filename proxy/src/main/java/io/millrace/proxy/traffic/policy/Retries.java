@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.RetriesConfig;
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** The policy {@code retries}. The exchange decides whether a request can be sent again at all. Immutable. */
@@ -13,9 +13,9 @@ public final class Retries {
     private final PolicyCounter retried;
     private final PolicyCounter exhausted;
 
-    public Retries(RetriesConfig config, PolicyScope scope) {
-        this.count = config.count();
-        config.statuses().forEach(statuses::set);
+    public Retries(int count, List<Integer> statuses, PolicyScope scope) {
+        this.count = count;
+        statuses.forEach(this.statuses::set);
         this.retried = scope.counter("retries", "retried");
         this.exhausted = scope.counter("retries", "exhausted");
     }

@@ -59,7 +59,7 @@ public final class RoutePlan {
         this.responseFilters = responseFilters.toArray(ResponseFilter[]::new);
         this.forwarding = forwarding;
         this.needsRecord = steps.stream().anyMatch(RequestFilter::needsRecord)
-                || forwarding.edits().stream().anyMatch(HeaderEdits::needsRecord)
+                || forwarding.edits().stream().anyMatch(RequestEdit::needsRecord)
                 || responseFilters.stream().anyMatch(ResponseFilter::needsRecord);
     }
 

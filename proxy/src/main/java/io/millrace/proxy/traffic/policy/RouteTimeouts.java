@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.PoolTimeouts;
-import io.millrace.proxy.config.RouteTimeoutsConfig;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class RouteTimeouts {
 
     /** Those of a route without the policy. */
-    public static final RouteTimeouts INHERITED =
-            new RouteTimeouts(new RouteTimeoutsConfig(null, null, null, null), null);
+    public static final RouteTimeouts INHERITED = new RouteTimeouts(null, null, null, null, null);
 
     private static final long INHERIT = -1;
 
@@ -23,17 +21,18 @@ public final class RouteTimeouts {
     private final long tunnelIdleNanos;
     private final @Nullable PolicyCounter expired;
 
-    private RouteTimeouts(RouteTimeoutsConfig config, @Nullable PolicyCounter expired) {
-        this.requestNanos =
-                config.request() == null ? INHERIT : config.request().toNanos();
-        this.responseHeadNanos = nanos(config.responseHead());
-        this.streamIdleNanos = nanos(config.streamIdle());
-        this.tunnelIdleNanos = nanos(config.tunnelIdle());
+    /** A null keeps the pool's or listener's timeout, and zero switches it off. */
+    public RouteTimeouts(
+            @Nullable Duration request,
+            @Nullable Duration responseHead,
+            @Nullable Duration streamIdle,
+            @Nullable Duration tunnelIdle,
+            @Nullable PolicyCounter expired) {
+        this.requestNanos = request == null ? INHERIT : request.toNanos();
+        this.responseHeadNanos = nanos(responseHead);
+        this.streamIdleNanos = nanos(streamIdle);
+        this.tunnelIdleNanos = nanos(tunnelIdle);
         this.expired = expired;
-    }
-
-    public static RouteTimeouts of(RouteTimeoutsConfig config, PolicyScope scope) {
-        return new RouteTimeouts(config, scope.counter("timeouts", "expired"));
     }
 
     private static long nanos(@Nullable Duration timeout) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Variables show the request as it was before rewrites and header edits. A missing value is empty.
  */
 @NullMarked
-final class Template {
+public final class Template {
 
     private static final HeaderName REQUEST_ID = HeaderName.of("X-Request-Id");
     private static final HeaderName TRACEPARENT = HeaderName.of("traceparent");
@@ -47,14 +47,14 @@ final class Template {
     }
 
     /** A template whose variables are all escaped in one way. */
-    static Template of(ValueTemplate template, String listener, Escaping escaping) {
+    public static Template of(ValueTemplate template, String listener, Escaping escaping) {
         return new Template(template.parts().stream()
                 .map(part -> part(part, listener, escaping))
                 .toArray(Part[]::new));
     }
 
     /** A template for a URL, whose variables are escaped for the part of the URL that they are in. */
-    static Template ofUrl(ValueTemplate template, String listener) {
+    public static Template ofUrl(ValueTemplate template, String listener) {
         List<Part> parts = new ArrayList<>();
         boolean inQuery = false;
         for (LogPart part : template.parts()) {
@@ -68,13 +68,13 @@ final class Template {
     }
 
     /** Whether requests need a log record for this template, even if the listener has no access log. */
-    static boolean needsRecord(ValueTemplate template) {
+    public static boolean needsRecord(ValueTemplate template) {
         return template.parts().stream()
                 .anyMatch(part -> part instanceof LogPart.Known known && !WITHOUT_RECORD.contains(known.field()));
     }
 
     /** Fills in the template. The result is valid until the worker's buffer is used again. */
-    TextBuffer render(Request request) {
+    public TextBuffer render(Request request) {
         TextBuffer out = TextBuffer.of(request.worker());
         for (Part part : parts) {
             part.write(request, out);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Scratch space in which policies build a header value, a URL or a body. Threading: one worker, within one call. */
 @NullMarked
-final class TextBuffer implements AutoCloseable {
+public final class TextBuffer implements AutoCloseable {
 
     private static final int INITIAL_BYTES = 1024;
     private static final int RETAINED_BYTES = 64 * 1024;
@@ -18,7 +18,7 @@ final class TextBuffer implements AutoCloseable {
     private int length;
 
     /** The worker's buffer, emptied. */
-    static TextBuffer of(Worker worker) {
+    public static TextBuffer of(Worker worker) {
         TextBuffer buffer = worker.shared(TextBuffer.class, first -> new TextBuffer());
         if (buffer.bytes.length > RETAINED_BYTES) {
             buffer.bytes = new byte[INITIAL_BYTES];
@@ -27,16 +27,16 @@ final class TextBuffer implements AutoCloseable {
         return buffer;
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 
     /** Makes the text a path that no client can read as a host: it starts with exactly one slash. */
-    void startWithOneSlash() {
+    public void startWithOneSlash() {
         int slashes = 0;
         while (slashes < length && bytes[slashes] == '/') {
             slashes++;
@@ -51,19 +51,19 @@ final class TextBuffer implements AutoCloseable {
         return variables;
     }
 
-    void add(int octet) {
+    public void add(int octet) {
         makeRoom(1);
         bytes[length++] = (byte) octet;
     }
 
-    void add(byte[] source, int from, int to) {
+    public void add(byte[] source, int from, int to) {
         makeRoom(to - from);
         System.arraycopy(source, from, bytes, length, to - from);
         length += to - from;
     }
 
     /** Adds one byte for each character. */
-    void add(String text) {
+    public void add(String text) {
         for (int i = 0; i < text.length(); i++) {
             add(text.charAt(i));
         }

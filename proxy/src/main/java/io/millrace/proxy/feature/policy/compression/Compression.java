@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import io.millrace.proxy.config.CompressionConfig;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Decides which responses are compressed with gzip, and edits their headers. */
 @NullMarked
-public final class Compression implements ResponseFilter {
+final class Compression implements ResponseFilter {
 
     private static final HeaderName ACCEPT_ENCODING = HeaderName.of("Accept-Encoding");
     private static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
@@ -37,7 +36,7 @@ public final class Compression implements ResponseFilter {
     private final CompressionConfig config;
     private final PolicyCounter compressed;
 
-    public Compression(CompressionConfig config, PolicyScope scope) {
+    Compression(CompressionConfig config, PolicyScope scope) {
         this.config = config;
         this.compressed = scope.counter("compression", "gzip");
     }

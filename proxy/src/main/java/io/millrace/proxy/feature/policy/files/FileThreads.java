@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * bound the queue, and a download that has begun is never refused its next read.
  */
 @NullMarked
-public final class FileThreads {
+final class FileThreads {
 
     private static final int THREADS = 8;
     private static final int MAX_LOOKUPS = 32_768;
@@ -30,7 +30,7 @@ public final class FileThreads {
     private final Semaphore openFiles;
 
     /** @param maxOpenFiles how many files may stay open for downloads */
-    public FileThreads(int maxOpenFiles) {
+    FileThreads(int maxOpenFiles) {
         this.openFiles = new Semaphore(maxOpenFiles);
         executor.allowCoreThreadTimeOut(true);
     }

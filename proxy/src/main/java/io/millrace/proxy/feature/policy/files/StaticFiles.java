@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.config.StaticConfig;
 import io.millrace.proxy.feature.policy.files.FileVersion.Conditions;
 import io.millrace.proxy.traffic.policy.BodySource;
 import io.millrace.proxy.traffic.policy.Decision;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Responds with the file that the request path names below a root directory. */
 @NullMarked
-public final class StaticFiles implements LocalAction {
+final class StaticFiles implements LocalAction {
 
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -45,7 +44,7 @@ public final class StaticFiles implements LocalAction {
     private final PolicyCounter failed;
 
     /** @param mounted whether a rewrite maps the route's prefix to a directory, so that the bare prefix needs a redirect */
-    public StaticFiles(StaticConfig config, boolean mounted, FileThreads threads, PolicyScope scope) {
+    StaticFiles(StaticConfig config, boolean mounted, FileThreads threads, PolicyScope scope) {
         this.mounted = mounted;
         this.root = new DocumentRoot(
                 config.root(),

@@ -1,6 +1,6 @@
 /**
  * The {@code static} action: serves the files of a directory. The entry type is {@link
- * io.millrace.proxy.feature.policy.files.StaticFiles}. Requests are parsed on their event loop; every file system call runs on a
+ * StaticSpec}. Requests are parsed on their event loop; every file system call runs on a
  * thread of {@link io.millrace.proxy.feature.policy.files.FileThreads}.
  */
 package io.millrace.proxy.feature.policy.files;

@@ -1,0 +1,26 @@
+package io.millrace.proxy.feature.policy.access;
+
+import io.millrace.proxy.config.AccessConfig;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.traffic.client.Networks;
+import java.net.InetAddress;
+import org.jspecify.annotations.NullMarked;
+
+/** The access list of a route. Unlike a listener's, it applies to each request and to the real client address. */
+@NullMarked
+record RouteAccessConfig(AccessConfig lists) implements PolicyConfig {
+    @Override
+    public Protection protection() {
+        return lists.allow().isEmpty() ? Protection.DENY : Protection.ALLOW;
+    }
+
+    @Override
+    public String describe() {
+        return lists.describe();
+    }
+
+    @Override
+    public String describe(InetAddress client) {
+        return describe() + (Networks.allowedBy(lists).contains(client) ? " -> allowed" : " -> denied, 403");
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.proxy.feature.policy.auth;
+
+import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.config.PolicyConfig;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** How a listener or route authenticates requests. */
+@NullMarked
+sealed interface AuthConfig extends PolicyConfig {
+
+    @Override
+    default Protection protection() {
+        return isOff() ? Protection.NONE : Protection.AUTHENTICATION;
+    }
+
+    /** HTTP Basic authentication against the users of an htpasswd file. */
+    record Basic(UsersFile users, String realm) implements AuthConfig {
+
+        @Override
+        public Object check(MatchConfig route) {
+            return users.path();
+        }
+
+        @Override
+        public String describe() {
+            return "auth: basic, realm \"" + realm + "\", users from " + users.path();
+        }
+    }
+
+    /**
+     * A service decides on each request.
+     *
+     * @param path of the request to the service, with an optional query
+     * @param host of that request; null for the client's
+     * @param copyHeaders from a 2xx response of the service to the client's request
+     * @param signIn where the client is redirected after a 401; null to pass the 401 on
+     * @param signInParameter the query parameter of that redirect that holds the original URL
+     */
+    record Forward(
+            String pool,
+            String path,
+            @Nullable String host,
+            List<String> copyHeaders,
+            @Nullable String signIn,
+            String signInParameter,
+            Duration timeout)
+            implements AuthConfig {
+
+        @Override
+        public Object check(MatchConfig route) {
+            // The service may decide by the path, so its verdict holds for this route only.
+            return route;
+        }
+
+        @Override
+        public String describe() {
+            return "auth: forward to pool " + pool + ", path " + path.replaceFirst("\\?.*", "")
+                    + (copyHeaders.isEmpty() ? "" : ", copy " + String.join(", ", copyHeaders));
+        }
+    }
+
+    /** A route that is exempt from its listener's authentication. */
+    record Off() implements AuthConfig {
+
+        @Override
+        public boolean isOff() {
+            return true;
+        }
+
+        @Override
+        public String describe() {
+            return "auth: off";
+        }
+    }
+}

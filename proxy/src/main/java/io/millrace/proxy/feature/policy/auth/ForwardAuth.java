@@ -1,0 +1,123 @@
+package io.millrace.proxy.feature.policy.auth;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.Forward;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestFilter;
+import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.policy.SubrequestResponse;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Asks an authentication service about each request. Only a complete 2xx response lets the request pass. */
+@NullMarked
+final class ForwardAuth implements RequestFilter {
+    private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
+
+    /** Where Authelia, oauth2-proxy and others name the user. */
+    private static final List<String> USER_HEADERS = List.of("Remote-User", "X-Auth-Request-User", "X-Forwarded-User");
+
+    /** What a service verifies. It might believe or echo any other copied header, so it never sees the client's. */
+    private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie", "x-api-key", "x-auth-token");
+
+    private final AuthConfig.Forward config;
+    private final RoutePlan service;
+    private final List<HeaderName> copied;
+    private final List<HeaderName> hiddenFromService;
+    private final PolicyCounter allowed;
+    private final PolicyCounter denied;
+    private final PolicyCounter failed;
+
+    ForwardAuth(AuthConfig.Forward config, Pool pool, PolicyScope scope) {
+        this.config = config;
+        service = new RoutePlan("auth", new Tally(), List.of(), new Forward(pool), List.of());
+        copied = config.copyHeaders().stream().map(HeaderName::of).toList();
+        hiddenFromService = config.copyHeaders().stream()
+                .filter(name -> !CREDENTIALS.contains(name.toLowerCase(Locale.ROOT)))
+                .map(HeaderName::of)
+                .toList();
+        allowed = scope.counter("auth", "allowed");
+        denied = scope.counter("auth", "denied");
+        failed = scope.counter("auth", "error");
+    }
+
+    /** The filter for a route that is exempt: its clients must not pass off the headers as the service's. */
+    static RequestFilter exempt(AuthConfig.Forward config) {
+        List<HeaderName> copied = config.copyHeaders().stream().map(HeaderName::of).toList();
+        return request -> {
+            copied.forEach(request::removeHeader);
+            return Decision.CONTINUE;
+        };
+    }
+
+    @Override
+    public Decision apply(Request request) {
+        hiddenFromService.forEach(request::removeHeader);
+        String head = AuthRequest.head(request, config);
+        copied.forEach(request::removeHeader);
+        return request.subrequest(service, head, config.timeout().toNanos(), this::decide);
+    }
+
+    private Decision decide(Request request, SubrequestResponse response) {
+        if (response.failed() || response.status() > 599) {
+            request.record(failed);
+            return LocalResponse.error(response.failed() ? response.status() : 502, "authentication service failed")
+                    .failure("auth_failed")
+                    .build();
+        }
+        if (response.status() < 300) {
+            allow(request, response);
+            return Decision.CONTINUE;
+        }
+        boolean error = response.status() >= 500;
+        request.record(error ? failed : denied);
+        String signIn = response.status() == 401 ? config.signIn() : null;
+        return (signIn == null ? passOn(response) : redirect(request, signIn, response))
+                .failure(error ? "auth_failed" : "auth_denied")
+                .build();
+    }
+
+    private void allow(Request request, SubrequestResponse response) {
+        request.record(allowed);
+        for (HeaderName name : copied) {
+            response.values(name.toString()).forEach(value -> request.addHeader(name, value));
+        }
+        // A service that has refreshed the session sets a new cookie.
+        response.values(SET_COOKIE.toString()).forEach(request::addResponseCookie);
+        USER_HEADERS.stream()
+                .flatMap(name -> response.values(name).stream())
+                .findFirst()
+                .ifPresent(request::setUser);
+    }
+
+    private static LocalResponse.Builder passOn(SubrequestResponse response) {
+        LocalResponse.Builder builder = LocalResponse.status(response.status());
+        response.headers().stream()
+                .filter(header -> !response.body().isEmpty() || !header.name().equalsIgnoreCase("Content-Encoding"))
+                .forEach(header -> builder.header(header.name(), header.value()));
+        return builder.body(response.body().getBytes(ISO_8859_1));
+    }
+
+    private LocalResponse.Builder redirect(Request request, String signIn, SubrequestResponse response) {
+        // oauth2-proxy accepts a whole URL only for domains on its allow list.
+        boolean sameHost = signIn.startsWith("/") && !signIn.startsWith("//");
+        String original = sameHost ? AuthRequest.originalPath(request) : AuthRequest.originalUrl(request);
+        String location = signIn + (signIn.contains("?") ? "&" : "?") + config.signInParameter() + "="
+                + URLEncoder.encode(original, ISO_8859_1);
+        LocalResponse.Builder builder =
+                LocalResponse.status(302).header("Location", location).header("Cache-Control", "no-store");
+        response.values(SET_COOKIE.toString()).forEach(cookie -> builder.header(SET_COOKIE.toString(), cookie));
+        return builder;
+    }
+}

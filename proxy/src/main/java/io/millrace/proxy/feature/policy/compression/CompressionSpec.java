@@ -1,0 +1,114 @@
+package io.millrace.proxy.feature.policy.compression;
+
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.ListType;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.OffOr;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.ScalarType;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.ValueType;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.snakeyaml.engine.v2.nodes.Node;
+
+/** The keys of the {@code compression} policy. */
+@NullMarked
+public final class CompressionSpec extends PolicyType<Optional<Values>, CompressionConfig> {
+
+    private static final String TOKEN = "[A-Za-z0-9!#&^_.+-]+";
+    private static final List<String> DEFAULT_TYPES = List.of(
+            "text/*",
+            "application/json",
+            "application/*+json",
+            "application/xml",
+            "application/*+xml",
+            "application/javascript",
+            "application/wasm",
+            "image/svg+xml");
+
+    private static final ScalarType<String> MEDIA_TYPE = Scalars.text(
+            "a media type such as application/json, text/* or application/*+xml",
+            255,
+            "\\*/\\*|" + TOKEN + "/(?:" + TOKEN + "|\\*(?:\\+" + TOKEN + ")?)",
+            type -> type.toLowerCase(Locale.ROOT));
+    private static final Key<List<Located<String>>> TYPES = Key.optional(
+            "types",
+            ListType.of("media types", MEDIA_TYPE, 1, 64),
+            "text, JSON, XML, JavaScript, WebAssembly and SVG",
+            "Media types to compress");
+    private static final Key<Integer> MIN_SIZE = Key.withDefault(
+            "min-size",
+            Scalars.size("0B", "1GiB"),
+            "256B",
+            "Responses with a smaller Content-Length are not compressed");
+    private static final Key<Integer> LEVEL =
+            Key.withDefault("level", Scalars.whole(1, 9), "4", "gzip level: 1 is the fastest, 9 the smallest");
+
+    private static final Key<Optional<Values>> COMPRESSION = Key.optional(
+            "compression",
+            new KeepingOff(new OffOr(new Section(List.of(TYPES, MIN_SIZE, LEVEL)))),
+            "off; for a route, the listener's",
+            "Compress responses with gzip");
+
+    public CompressionSpec() {
+        super(COMPRESSION, Phase.RESPONSE, Merge.REPLACE);
+    }
+
+    @Override
+    public CompressionConfig build(Optional<Values> compression) {
+        return compression
+                .map(values -> new CompressionConfig(types(values), values.of(MIN_SIZE), values.of(LEVEL)))
+                .orElse(CompressionConfig.OFF);
+    }
+
+    private static List<String> types(Values compression) {
+        return compression.says(TYPES)
+                ? compression.items(TYPES).stream().map(Located::value).toList()
+                : DEFAULT_TYPES;
+    }
+
+    /** Makes {@code off} a value, because on a route it differs from leaving the key out. */
+    private record KeepingOff(OffOr type) implements ValueType<Optional<Values>> {
+
+        @Override
+        public Optional<Values> read(Node node, String path, Reading reading) {
+            return Optional.ofNullable(type.read(node, path, reading));
+        }
+
+        @Override
+        public String expected() {
+            return "on, off, or these keys";
+        }
+
+        @Override
+        public Map<String, Object> schema() {
+            return type.schema();
+        }
+
+        @Override
+        public Section section() {
+            return type.section();
+        }
+    }
+
+    @Override
+    public void compile(CompressionConfig config, PolicyContext context, PlanBuilder plan) {
+        if (config.enabled()) {
+            plan.filterResponses(new Compression(config, context.scope()));
+        }
+    }
+
+    @Override
+    public List<String> habits() {
+        return List.of("listeners : gzip : write compression: on");
+    }
+}

@@ -1,0 +1,60 @@
+package io.millrace.proxy.feature.policy.errorpages;
+
+import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.PolicyConfig;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code error-pages} policy, with the content of its files. */
+@NullMarked
+record ErrorPagesConfig(Map<Integer, Page> byStatus) implements PolicyConfig {
+
+    /**
+     * One page.
+     *
+     * @param backend whether it also replaces a backend's response
+     */
+    public record Page(FileRef file, Content content, boolean backend) {}
+
+    /** The bytes of a file, shared by all pages that name it. */
+    public static final class Content {
+
+        private final byte[] bytes;
+
+        Content(byte[] bytes) {
+            this.bytes = bytes;
+        }
+
+        /** The array must not be changed. */
+        public byte[] bytes() {
+            return bytes;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Content that && Arrays.equals(bytes, that.bytes);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(bytes);
+        }
+    }
+
+    ErrorPagesConfig {
+        byStatus = Map.copyOf(byStatus);
+    }
+
+    @Override
+    public String describe() {
+        return new TreeMap<>(byStatus)
+                .entrySet().stream()
+                        .map(each -> each.getKey() + " " + each.getValue().file()
+                                + (each.getValue().backend() ? " (also for backend responses)" : ""))
+                        .collect(Collectors.joining(", ", "error-pages: ", ""));
+    }
+}

@@ -1,0 +1,93 @@
+package io.millrace.proxy.feature.policy.files;
+
+import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.FileType;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.ListType;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.Policies;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.ShortForm;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.net.socket.Descriptors;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys of the {@code static} action. */
+@NullMarked
+public final class StaticSpec extends PolicyType<Values, StaticConfig> {
+
+    private static final String FILE_NAME = "[A-Za-z0-9_][A-Za-z0-9_.~-]{0,254}";
+    private static final String DEFAULT_INDEX = "index.html";
+
+    private static final Key<FileRef> ROOT =
+            Key.required("root", new FileType(), "Directory to which the whole request path is appended");
+    private static final Key<List<Located<String>>> INDEX = Key.optional(
+            "index",
+            ListType.of(
+                    "file names", Scalars.text("a file name such as index.html", 255, FILE_NAME, name -> name), 0, 8),
+            DEFAULT_INDEX,
+            "Files to serve for a directory; the first that exists");
+    private static final Key<String> FALLBACK = Key.optional(
+            "fallback",
+            Scalars.text("a path below root such as /index.html", 1024, "(?:/" + FILE_NAME + ")+", path -> path),
+            "none",
+            "File to serve instead of 404, for a single-page application");
+
+    private static final Key<Values> STATIC = Key.optional(
+            "static",
+            new ShortForm<>(new Section(List.of(ROOT, INDEX, FALLBACK)), ROOT),
+            "none",
+            "Serve files from a directory");
+
+    public StaticSpec() {
+        super(STATIC, Phase.ACTION, Merge.REPLACE);
+    }
+
+    @Override
+    public StaticConfig build(Values files) {
+        List<String> index = files.says(INDEX)
+                ? files.items(INDEX).stream().map(Located::value).toList()
+                : List.of(DEFAULT_INDEX);
+        return new StaticConfig(files.of(ROOT).path().toAbsolutePath(), index, files.of(FALLBACK));
+    }
+
+    @Override
+    public void check(Located<Values> files, Reading reading) {
+        FileRef root = files.value().of(ROOT);
+        if (root != null && !(Files.isDirectory(root.path()) && Files.isExecutable(root.path()))) {
+            reading.refuse(
+                    files.value().located(ROOT).spot(),
+                    Refused.printable(root.toString())
+                            + ": no such directory (expected: a directory that the user who runs Millrace can enter)");
+        }
+    }
+
+    @Override
+    public void compile(StaticConfig config, PolicyContext context, PlanBuilder plan) {
+        Policies route = Objects.requireNonNull(context.route()).policies();
+        boolean mounted = route.all().stream().anyMatch(PolicyConfig::replacesPrefix)
+                && context.paths().stream().noneMatch(path -> path.startsWith("="));
+        plan.action(new StaticFiles(config, mounted, Shared.FILE_THREADS, context.scope()));
+    }
+
+    @Override
+    public List<String> habits() {
+        return List.of(
+                "listeners : root|alias|tryfiles : write static: { root: DIRECTORY }, with fallback for a missing file");
+    }
+
+    /** Made on first use and shared by the process, as its file descriptors are. */
+    private static final class Shared {
+        static final FileThreads FILE_THREADS = new FileThreads(Math.min(16_384, Descriptors.limit() / 4));
+    }
+}

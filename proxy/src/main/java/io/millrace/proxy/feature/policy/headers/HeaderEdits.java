@@ -1,0 +1,154 @@
+package io.millrace.proxy.feature.policy.headers;
+
+import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Operation;
+import io.millrace.proxy.traffic.policy.Escaping;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestEdit;
+import io.millrace.proxy.traffic.policy.Response;
+import io.millrace.proxy.traffic.policy.ResponseFilter;
+import io.millrace.proxy.traffic.policy.Template;
+import io.millrace.proxy.traffic.policy.TextBuffer;
+import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The header edits of a listener or route in one direction. They change the head in place, without allocation.
+ *
+ * <p>Request edits have the last word on the headers that Millrace generates, such as X-Forwarded-For: setting or
+ * removing one stops it from being generated. Immutable.
+ */
+@NullMarked
+final class HeaderEdits implements RequestEdit, ResponseFilter {
+
+    /** A removal by prefix leaves these alone; the configuration refuses them by name. */
+    private static final Set<FieldName> KEPT = EnumSet.of(
+            FieldName.HOST,
+            FieldName.CONTENT_LENGTH,
+            FieldName.EXPECT,
+            FieldName.TRAILER,
+            FieldName.PROXY_AUTHORIZATION,
+            FieldName.PROXY_AUTHENTICATE);
+
+    /**
+     * @param kinds the headers that the proxy acts on and that the edit covers
+     * @param statuses of the responses that it applies to; null for all
+     */
+    private record Edit(
+            Operation operation,
+            HeaderName name,
+            boolean prefix,
+            List<FieldName> kinds,
+            Template value,
+            @Nullable BitSet statuses) {}
+
+    private final Edit[] edits;
+    private final PolicyCounter applied;
+    private final boolean needsRecord;
+
+    HeaderEdits(HeaderEditsConfig config, String listener, PolicyScope scope) {
+        this.edits = config.edits().stream().map(each -> edit(each, listener)).toArray(Edit[]::new);
+        this.applied = scope.counter(config.key(), "applied");
+        this.needsRecord = config.edits().stream().anyMatch(each -> Template.needsRecord(each.value()));
+    }
+
+    private static Edit edit(HeaderEditsConfig.Edit config, String listener) {
+        boolean prefix = config.name().endsWith("*");
+        String name = prefix ? config.name().substring(0, config.name().length() - 1) : config.name();
+        String constant = name.toUpperCase(Locale.ROOT).replace('-', '_');
+        List<FieldName> kinds = Arrays.stream(FieldName.values())
+                .filter(kind ->
+                        prefix ? kind.name().startsWith(constant) : kind.name().equals(constant))
+                .toList();
+        BitSet statuses = new BitSet();
+        config.statuses().forEach(range -> statuses.set(range.first(), range.last() + 1));
+        return new Edit(
+                config.operation(),
+                HeaderName.of(name),
+                prefix,
+                kinds,
+                Template.of(config.value(), listener, Escaping.NONE),
+                statuses.isEmpty() ? null : statuses);
+    }
+
+    @Override
+    public boolean needsRecord() {
+        return needsRecord;
+    }
+
+    @Override
+    public void apply(Request request, Response response) {
+        ResponseHead head = response.head();
+        boolean edited = false;
+        for (Edit edit : edits) {
+            BitSet statuses = edit.statuses();
+            if (statuses != null && !statuses.get(head.status())) {
+                continue;
+            }
+            edited = true;
+            if (edit.operation() == Operation.REMOVE || edit.operation() == Operation.SET) {
+                remove(edit, head);
+            }
+            if (edit.operation() != Operation.DEFAULT || head.find(edit.name()) < 0) {
+                add(edit, request, head);
+            }
+        }
+        if (edited) {
+            request.record(applied);
+        }
+    }
+
+    /** Edits a request that is about to be forwarded. */
+    @Override
+    public void apply(Request request) {
+        RequestHead head = request.head();
+        for (Edit edit : edits) {
+            if (edit.name().kind() == FieldName.HOST && !edit.prefix()) {
+                TextBuffer host = edit.value().render(request);
+                head.rewriteHost(host.bytes(), host.length());
+                continue;
+            }
+            if (edit.operation() == Operation.REMOVE || edit.operation() == Operation.SET) {
+                remove(edit, head);
+                for (int i = 0; i < edit.kinds().size(); i++) {
+                    head.suppress(edit.kinds().get(i));
+                }
+            }
+            if (edit.operation() != Operation.DEFAULT || !request.owner().willSend(edit.name())) {
+                add(edit, request, head);
+            }
+        }
+        request.record(applied);
+    }
+
+    private static void remove(Edit edit, Head head) {
+        for (int field = 0; field < head.fieldCount(); field++) {
+            boolean named = edit.prefix()
+                    ? edit.name().isPrefixOf(head, field)
+                    : edit.name().matchesAlias(head, field);
+            if (named && !KEPT.contains(head.kind(field))) {
+                head.drop(field);
+            }
+        }
+    }
+
+    /** An empty value, which is also that of a removal, adds nothing. */
+    private static void add(Edit edit, Request request, Head head) {
+        TextBuffer value = edit.value().render(request);
+        if (value.length() > 0) {
+            head.add(edit.name(), value.bytes(), 0, value.length());
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.millrace.proxy.feature.policy.headers;
+
+import io.millrace.healthcheck.probe.Probe.StatusRange;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.ValueTemplate;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The header edits of a listener or route in one direction.
+ *
+ * @param key {@code request-headers} or {@code response-headers}
+ * @param edits in the order in which they apply: remove, set, default and add of each mapping in turn
+ */
+@NullMarked
+record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
+
+    public static final String REQUEST = "request-headers";
+    public static final String RESPONSE = "response-headers";
+
+    /** What an edit does. */
+    public enum Operation {
+        REMOVE,
+        SET,
+        DEFAULT,
+        ADD
+    }
+
+    /**
+     * One edit. The name of a removal may end in {@code *}, and its value is empty.
+     *
+     * @param statuses of the responses that it applies to; empty for all
+     */
+    public record Edit(Operation operation, String name, ValueTemplate value, List<StatusRange> statuses) {
+
+        /** Without the value, which may be a credential. */
+        @Override
+        public String toString() {
+            String condition = statuses.stream()
+                    .map(range -> range.first() + (range.first() == range.last() ? "" : "-" + range.last()))
+                    .collect(Collectors.joining(" or "));
+            return operation.name().toLowerCase(Locale.ROOT) + " " + name
+                    + (statuses.isEmpty() ? "" : " if status " + condition);
+        }
+    }
+
+    HeaderEditsConfig {
+        edits = List.copyOf(edits);
+    }
+
+    @Override
+    public String describe() {
+        return key + ": " + edits.stream().map(Edit::toString).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,173 @@
+package io.millrace.proxy.feature.policy.headers;
+
+import io.millrace.healthcheck.probe.Probe.StatusRange;
+import io.millrace.proxy.config.CrossChecks;
+import io.millrace.proxy.config.EditableHeaders;
+import io.millrace.proxy.config.HeaderValuesType;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.ListType;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.ProbeTypes;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.SectionOrList;
+import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Edit;
+import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Operation;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of {@code request-headers} or {@code response-headers}. */
+@NullMarked
+public final class HeaderEditsSpec {
+
+    private static final int MAX_REMOVALS = 64;
+    private static final int MAX_GROUPS = 32;
+    private static final int MAX_STATUS_RANGES = 32;
+    private static final HeaderEditsSpec REQUEST = new HeaderEditsSpec(ValueTemplate.Phase.REQUEST);
+    private static final HeaderEditsSpec RESPONSE = new HeaderEditsSpec(ValueTemplate.Phase.RESPONSE);
+
+    private static final Key<List<Located<StatusRange>>> STATUS = Key.optional(
+            "status",
+            new ListType<>("statuses or ranges", ProbeTypes.status(), 1, MAX_STATUS_RANGES, true),
+            "any",
+            "Apply the edits of this mapping only to responses with such a status");
+
+    private static final Key<Values> REQUEST_KEY = Key.optional(
+            HeaderEditsConfig.REQUEST,
+            new Section(REQUEST.operations()),
+            "none",
+            "Edits of the headers that backends get. On a route, off skips the listener's (http only)");
+    private static final Key<List<Located<Values>>> RESPONSE_KEY = Key.optional(
+            HeaderEditsConfig.RESPONSE,
+            new SectionOrList(
+                    new Section(Stream.concat(Stream.of(STATUS), RESPONSE.operations().stream())
+                            .toList()),
+                    MAX_GROUPS),
+            "none",
+            "Edits of the headers that clients get, also in local responses and errors. On a route, off skips the"
+                    + " listener's (http only)");
+
+    private final Key<List<Located<String>>> remove;
+    private final Key<Map<String, ValueTemplate>> set;
+    private final Key<Map<String, ValueTemplate>> orDefault;
+    private final Key<Map<String, ValueTemplate>> add;
+
+    private HeaderEditsSpec(ValueTemplate.Phase phase) {
+        boolean request = phase == ValueTemplate.Phase.REQUEST;
+        HeaderValuesType values = new HeaderValuesType(EditableHeaders.name(request), phase, request);
+        remove = Key.optional(
+                "remove",
+                ListType.of("header names", EditableHeaders.nameOrPrefix(request), 0, MAX_REMOVALS),
+                "none",
+                "Headers to remove first; a final * matches any rest of the name");
+        set = Key.optional(
+                "set",
+                new HeaderValuesType(EditableHeaders.name(false), phase, request),
+                "none",
+                "Headers that replace all of their name");
+        orDefault = Key.optional("default", values, "none", "Headers to add if there is none of their name");
+        add = Key.optional("add", values, "none", "Headers to add beside those of their name");
+    }
+
+    private List<Key<?>> operations() {
+        return List.of(remove, set, orDefault, add);
+    }
+
+    private List<Edit> edits(Values values) {
+        List<StatusRange> statuses =
+                values.items(STATUS).stream().map(Located::value).toList();
+        List<Edit> edits = new ArrayList<>();
+        for (Located<String> name : values.items(remove)) {
+            edits.add(new Edit(Operation.REMOVE, name.value(), ValueTemplate.literal(""), statuses));
+        }
+        addAll(edits, Operation.SET, values.of(set), statuses);
+        addAll(edits, Operation.DEFAULT, values.of(orDefault), statuses);
+        addAll(edits, Operation.ADD, values.of(add), statuses);
+        return edits;
+    }
+
+    private static void addAll(
+            List<Edit> edits,
+            Operation operation,
+            @Nullable Map<String, ValueTemplate> headers,
+            List<StatusRange> statuses) {
+        if (headers != null) {
+            headers.forEach((name, value) -> edits.add(new Edit(operation, name, value, statuses)));
+        }
+    }
+
+    /** The policy {@code request-headers}. */
+    public static final class OfRequests extends PolicyType<Values, HeaderEditsConfig> {
+
+        public OfRequests() {
+            super(REQUEST_KEY, Phase.FORWARDING, Merge.ADD);
+        }
+
+        @Override
+        public HeaderEditsConfig build(Values values) {
+            return new HeaderEditsConfig(HeaderEditsConfig.REQUEST, REQUEST.edits(values));
+        }
+
+        @Override
+        public void compile(HeaderEditsConfig config, PolicyContext context, PlanBuilder plan) {
+            if (!config.edits().isEmpty()) {
+                plan.editRequests(new HeaderEdits(config, context.listener(), context.scope()));
+            }
+        }
+
+        @Override
+        public List<String> habits() {
+            return List.of("listeners : proxysetheader|setheader : write request-headers: { set: { NAME: VALUE } }");
+        }
+    }
+
+    /** The policy {@code response-headers}. */
+    public static final class OfResponses extends PolicyType<List<Located<Values>>, HeaderEditsConfig> {
+
+        public OfResponses() {
+            super(RESPONSE_KEY, Phase.RESPONSE, Merge.ADD);
+        }
+
+        @Override
+        public HeaderEditsConfig build(List<Located<Values>> groups) {
+            return new HeaderEditsConfig(
+                    HeaderEditsConfig.RESPONSE,
+                    groups.stream()
+                            .flatMap(group -> RESPONSE.edits(group.value()).stream())
+                            .toList());
+        }
+
+        /** A status in a list item of its own would leave the next item's edits without a condition. */
+        @Override
+        public void check(Located<List<Located<Values>>> groups, Reading reading) {
+            for (Located<Values> group : CrossChecks.present(groups.value())) {
+                if (group.value().says(STATUS) && RESPONSE.operations().stream().noneMatch(group.value()::says)) {
+                    reading.refuse(
+                            group.spot(),
+                            "status without edits (expected: remove, set, default or add in the same mapping)");
+                }
+            }
+        }
+
+        @Override
+        public void compile(HeaderEditsConfig config, PolicyContext context, PlanBuilder plan) {
+            if (!config.edits().isEmpty()) {
+                plan.filterResponses(new HeaderEdits(config, context.listener(), context.scope()));
+            }
+        }
+
+        @Override
+        public List<String> habits() {
+            return List.of("listeners : addheader|expires : write response-headers: { add: { NAME: VALUE } }");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.millrace.proxy.feature.policy.ratelimit;
+
+import io.millrace.proxy.config.PolicyConfig;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A limit of {@code requests} in each {@code period} for each key.
+ *
+ * @param name of the header, cookie or query parameter; null for the other keys
+ * @param burst how many requests a key that has been quiet may send at once
+ */
+@NullMarked
+record RateLimitConfig(By by, @Nullable String name, int requests, Duration period, int burst, int maxKeys)
+        implements PolicyConfig {
+
+    /** What requests are counted by. */
+    public enum By {
+        SOURCE,
+        ROUTE,
+        HEADER,
+        COOKIE,
+        QUERY
+    }
+
+    @Override
+    public Protection protection() {
+        return Protection.RATE_LIMIT;
+    }
+
+    @Override
+    public String describe() {
+        return "rate-limit: " + requests + " requests in "
+                + (period.toMillis() % 1000 == 0 ? period.toSeconds() + "s" : period.toMillis() + "ms") + ", burst "
+                + burst + ", by " + by.name().toLowerCase(Locale.ROOT) + (name == null ? "" : " " + name);
+    }
+}

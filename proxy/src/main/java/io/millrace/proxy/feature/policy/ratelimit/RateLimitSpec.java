@@ -1,0 +1,109 @@
+package io.millrace.proxy.feature.policy.ratelimit;
+
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.KeyOn;
+import io.millrace.proxy.config.KeyOnType;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.Quantities;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.Variables;
+import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.By;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys of {@code rate-limit}. */
+@NullMarked
+public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> {
+    private static final int MAX_REQUESTS = 1_000_000_000;
+    private static final Duration MAX_PERIOD = Duration.ofDays(31);
+    private static final Duration MAX_REFILL = Duration.ofDays(3650);
+    private static final String RATE_EXPECTED = "requests for each time, such as 100/s, 10/m, 1000/h or 20/10s";
+
+    /** The optional r is how nginx writes a rate. */
+    private static final Pattern RATE_FORM = Pattern.compile("([0-9_]+) ?r?/ ?([0-9.]*) ?([A-Za-z]+)");
+
+    private record Rate(int requests, Duration period) {}
+
+    private static final Key<KeyOn<By>> BY = Key.optional(
+            "by",
+            new KeyOnType<>(By.class, List.of(By.SOURCE, By.ROUTE)),
+            "source",
+            "What has its own limit: each client address (IPv6 by /64), the whole route or listener, or each value of"
+                    + " a header, cookie or query parameter. A request without that value counts by its address");
+    private static final Key<Rate> RATE = Key.required(
+            "rate",
+            Scalars.text(RATE_EXPECTED, 32, RATE_FORM.pattern(), RateLimitSpec::rate)
+                    .expanding(Variables.Scope.ANYWHERE),
+            "Sustained request rate");
+    private static final Key<Integer> BURST = Key.optional(
+            "burst", Scalars.whole(1, MAX_REQUESTS), "the number in rate", "Requests that may arrive at once");
+    private static final Key<Integer> MAX_KEYS = Key.withDefault(
+            "max-keys",
+            Scalars.whole(100, 10_000_000),
+            "50000",
+            "Clients or values to keep count of. Beyond this, the least active are forgotten");
+
+    private static final Key<Values> KEY = Key.optional(
+            "rate-limit",
+            new Section(List.of(BY, RATE, BURST, MAX_KEYS)),
+            "none",
+            "Respond 429 to requests above a rate. Each node counts on its own. On a route, off skips the listener's"
+                    + " (http only)");
+
+    public RateLimitSpec() {
+        super(KEY, Phase.GUARD, Merge.ADD);
+    }
+
+    private static Rate rate(String text) throws Refused {
+        Matcher parts = RATE_FORM.matcher(text);
+        if (!parts.matches()) {
+            throw new Refused("not a rate", RATE_EXPECTED);
+        }
+        String period = (parts.group(2).isEmpty() ? "1" : parts.group(2)) + parts.group(3);
+        long millis =
+                Scalars.inRange(Quantities.millis(period, RATE_EXPECTED), 1, MAX_PERIOD.toMillis(), RATE_EXPECTED);
+        return new Rate(Scalars.whole(parts.group(1), 1, MAX_REQUESTS, RATE_EXPECTED), Duration.ofMillis(millis));
+    }
+
+    @Override
+    public RateLimitConfig build(Values limit) {
+        KeyOn<By> by = Objects.requireNonNullElse(limit.of(BY), new KeyOn<>(By.SOURCE, null));
+        Rate rate = limit.of(RATE);
+        int burst = Objects.requireNonNullElse(limit.of(BURST), rate.requests());
+        return new RateLimitConfig(by.on(), by.name(), rate.requests(), rate.period(), burst, limit.of(MAX_KEYS));
+    }
+
+    @Override
+    public void check(Located<Values> limit, Reading reading) {
+        Rate rate = limit.value().of(RATE);
+        Integer burst = limit.value().of(BURST);
+        if (rate != null
+                && burst != null
+                && rate.period().dividedBy(rate.requests()).multipliedBy(burst).compareTo(MAX_REFILL) > 0) {
+            reading.refuse(
+                    limit.value().located(BURST).spot(),
+                    "burst too large (expected: at most what the rate allows in 10 years)");
+        }
+    }
+
+    @Override
+    public void compile(RateLimitConfig config, PolicyContext context, PlanBuilder plan) {
+        plan.filterRequests(new RateLimiter(config, context.owner(), context.scope()));
+    }
+
+    @Override
+    public List<String> habits() {
+        return List.of("listeners : limitreq : write rate-limit: { rate: 10/s }");
+    }
+}

@@ -1,0 +1,103 @@
+package io.millrace.proxy.feature.policy.redirect;
+
+import io.millrace.proxy.config.LogField;
+import io.millrace.proxy.config.LogPart;
+import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.LocalAction;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.PrefixChange;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.Template;
+import io.millrace.proxy.traffic.policy.TextBuffer;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The action {@code redirect}. No part of the request can turn a path into a host. Immutable. */
+@NullMarked
+final class Redirect implements LocalAction {
+
+    private final RedirectConfig config;
+    private final @Nullable Template location;
+    private final Template host;
+    private final Template target;
+    private final @Nullable PrefixChange prefix;
+    private final PolicyCounter sent;
+
+    /** {@code matched} holds the route's paths. */
+    Redirect(RedirectConfig config, List<String> matched, String listener, PolicyScope scope) {
+        this.config = config;
+        this.location = config.location() == null ? null : Template.ofUrl(config.location(), listener);
+        this.host = Template.ofUrl(Objects.requireNonNullElse(config.host(), variable(LogField.HOST)), listener);
+        this.target = Template.ofUrl(variable(LogField.TARGET), listener);
+        this.prefix = config.prefix() == null ? null : new PrefixChange(matched, config.prefix());
+        this.sent = scope.counter("redirect", "sent");
+    }
+
+    private static ValueTemplate variable(LogField field) {
+        return new ValueTemplate("%{" + field.word() + "}", List.of(new LogPart.Known(field)));
+    }
+
+    @Override
+    public boolean needsRecord() {
+        return config.location() != null && Template.needsRecord(config.location());
+    }
+
+    @Override
+    public Decision apply(Request request) {
+        request.record(sent);
+        return LocalResponse.status(config.status())
+                .header("Location", url(request))
+                .build();
+    }
+
+    private String url(Request request) {
+        if (location != null) {
+            TextBuffer url = location.render(request);
+            String text = Objects.requireNonNull(config.location()).text();
+            if (text.startsWith("%") || (text.startsWith("/") && !text.startsWith("//"))) {
+                url.startWithOneSlash();
+            }
+            return url.toString();
+        }
+        boolean sameOrigin = config.scheme() == null && config.host() == null && config.port() == 0;
+        return (sameOrigin ? "" : origin(request)) + pathAndQuery(request);
+    }
+
+    private String origin(Request request) {
+        String ownScheme = request.secure() ? "https" : "http";
+        String scheme = Objects.requireNonNullElse(config.scheme(), ownScheme);
+        String authority = host.render(request).toString();
+        int colon = authority.lastIndexOf(':');
+        int hostEnd = colon > authority.lastIndexOf(']') ? colon : authority.length();
+        String port = authority.substring(hostEnd);
+        if (config.port() != 0) {
+            port = ":" + config.port();
+        } else if (config.host() == null && scheme.equals(ownScheme)) {
+            RequestHead head = request.head();
+            port = new String(
+                    head.bytes(), head.hostEnd(), head.authorityEnd() - head.hostEnd(), StandardCharsets.US_ASCII);
+        }
+        boolean implied = port.equals(scheme.equals("https") ? ":443" : ":80");
+        return scheme + "://" + authority.substring(0, hostEnd) + (implied ? "" : port);
+    }
+
+    private String pathAndQuery(Request request) {
+        if (prefix == null) {
+            return target.render(request).toString();
+        }
+        RequestHead head = request.head();
+        TextBuffer out = TextBuffer.of(request.worker());
+        prefix.write(head, out);
+        out.add(head.bytes(), head.pathEnd(), head.targetEnd());
+        out.startWithOneSlash();
+        // Browsers read a backslash as a slash.
+        return out.toString().replace("\\", "%5C");
+    }
+}

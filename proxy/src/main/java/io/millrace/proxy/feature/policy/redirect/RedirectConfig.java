@@ -1,0 +1,45 @@
+package io.millrace.proxy.feature.policy.redirect;
+
+import io.millrace.proxy.config.ActionConfig;
+import io.millrace.proxy.config.ValueTemplate;
+import java.util.StringJoiner;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The action {@code redirect}. Either {@code location} is given, or the parts of the request's URL to replace.
+ *
+ * @param host may end in a port
+ * @param port 0 to derive it
+ */
+@NullMarked
+record RedirectConfig(
+        int status,
+        @Nullable String scheme,
+        @Nullable ValueTemplate host,
+        int port,
+        @Nullable String prefix,
+        @Nullable ValueTemplate location)
+        implements ActionConfig {
+
+    @Override
+    public String describe() {
+        StringJoiner parts = new StringJoiner(", ", "redirect: " + status + " to ", "");
+        if (location != null) {
+            parts.add(location.text());
+        }
+        if (scheme != null) {
+            parts.add("scheme " + scheme);
+        }
+        if (host != null) {
+            parts.add("host " + host.text());
+        }
+        if (port != 0) {
+            parts.add("port " + port);
+        }
+        if (prefix != null) {
+            parts.add("prefix " + prefix);
+        }
+        return parts.toString();
+    }
+}

@@ -1,0 +1,128 @@
+package io.millrace.proxy.feature.policy.redirect;
+
+import io.millrace.proxy.config.ForeignVariables;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.MatchSpec;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.ScalarType;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.UrlParts;
+import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys of the action {@code redirect}. */
+@NullMarked
+public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
+
+    private static final List<String> STATUSES = List.of("301", "302", "303", "307", "308");
+    private static final String STATUS_EXPECTED = "301, 302, 303, 307 or 308";
+
+    private enum Scheme {
+        HTTP,
+        HTTPS
+    }
+
+    private static final Key<Integer> STATUS = Key.withDefault("status", status(), "302", "Status code");
+    private static final Key<Scheme> SCHEME =
+            Key.optional("scheme", Scalars.oneOf(Scheme.class), "the request's", "Scheme of the new URL");
+    private static final Key<ValueTemplate> HOST =
+            Key.optional("host", UrlParts.host(), "the request's", "Host of the new URL");
+    private static final Key<Integer> PORT = Key.optional(
+            "port",
+            Scalars.whole(1, 65535),
+            "the scheme's if scheme or host changes, else the request's",
+            "Port of the new URL; 80 for http and 443 for https are left out");
+    private static final Key<String> PREFIX =
+            Key.optional("prefix", UrlParts.prefix(), "none", "Replaces the path prefix that the route matched");
+    private static final Key<ValueTemplate> LOCATION = Key.optional(
+            "location",
+            UrlParts.location(),
+            "none",
+            "The whole new URL, in place of the keys above. %{target} is the request's path and query");
+
+    private static final List<Key<?>> PARTS = List.of(SCHEME, HOST, PORT, PREFIX);
+
+    private static final Key<Values> KEY = Key.optional(
+            "redirect",
+            new Section(List.of(STATUS, SCHEME, HOST, PORT, PREFIX, LOCATION)),
+            "none",
+            "Action: redirect to the request's URL with some parts replaced, or to a location (http only)");
+
+    public RedirectSpec() {
+        super(KEY, Phase.ACTION, Merge.REPLACE);
+    }
+
+    private static ScalarType<Integer> status() {
+        ScalarType<Integer> number = Scalars.whole(301, 308);
+        return new ScalarType<>(STATUS_EXPECTED, number.tags(), number.form(), text -> {
+            if (!STATUSES.contains(text)) {
+                throw new Refused("not a redirect status", STATUS_EXPECTED);
+            }
+            return Integer.valueOf(text);
+        });
+    }
+
+    @Override
+    public RedirectConfig build(Values redirect) {
+        Scheme scheme = redirect.of(SCHEME);
+        return new RedirectConfig(
+                redirect.of(STATUS),
+                scheme == null ? null : scheme.name().toLowerCase(Locale.ROOT),
+                redirect.of(HOST),
+                Objects.requireNonNullElse(redirect.of(PORT), 0),
+                redirect.of(PREFIX),
+                redirect.of(LOCATION));
+    }
+
+    @Override
+    public void check(Located<Values> redirect, Reading reading) {
+        Values values = redirect.value();
+        if (values.of(LOCATION) != null) {
+            ForeignVariables.warn(
+                    values.of(LOCATION).text(), values.located(LOCATION).spot(), reading);
+        }
+        if (values.of(PREFIX) != null) {
+            ForeignVariables.warnInConstant(
+                    values.of(PREFIX), values.located(PREFIX).spot(), reading);
+        }
+        List<Key<?>> parts = PARTS.stream().filter(values::says).toList();
+        if (values.says(LOCATION) && !parts.isEmpty()) {
+            reading.refuse(
+                    values.located(parts.get(0)).spot(),
+                    parts.get(0).name() + " beside location, which is the whole URL (expected: one of them)");
+        } else if (!values.says(LOCATION) && parts.isEmpty()) {
+            reading.refuse(
+                    redirect.spot(), "redirect to the same URL (expected: scheme, host, port, prefix or location)");
+        }
+    }
+
+    @Override
+    public void checkOwner(Values owner, Reading reading) {
+        MatchSpec.refusePrefix(owner, KEY, PREFIX, "location", reading);
+    }
+
+    @Override
+    public void compile(RedirectConfig config, PolicyContext context, PlanBuilder plan) {
+        plan.action(new Redirect(config, context.paths(), context.listener(), context.scope()));
+    }
+
+    @Override
+    public boolean usesPath() {
+        return false;
+    }
+
+    @Override
+    public List<String> habits() {
+        return List.of("listeners.redirect : code : write status");
+    }
+}

@@ -1,0 +1,24 @@
+package io.millrace.proxy.feature.policy.respond;
+
+import io.millrace.proxy.config.ActionConfig;
+import io.millrace.proxy.config.ValueTemplate;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The action {@code respond}: a fixed response. Its headers include Content-Type if it has a body. */
+@NullMarked
+record RespondConfig(int status, Map<String, ValueTemplate> headers, ValueTemplate body)
+        implements ActionConfig {
+
+    @Override
+    public Protection protection() {
+        return status >= 400 ? Protection.DENY : Protection.NONE;
+    }
+
+    @Override
+    public String describe() {
+        int bytes = body.text().getBytes(StandardCharsets.UTF_8).length;
+        return "respond: " + status + (bytes == 0 ? "" : " with a body of " + bytes + " bytes");
+    }
+}

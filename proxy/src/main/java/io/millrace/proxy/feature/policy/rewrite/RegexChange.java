@@ -1,0 +1,79 @@
+package io.millrace.proxy.feature.policy.rewrite;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import io.millrace.proxy.traffic.policy.DotSegments;
+import io.millrace.proxy.traffic.policy.Escaping;
+import io.millrace.proxy.traffic.policy.PathChange;
+import io.millrace.proxy.traffic.policy.TextBuffer;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Replaces the first match of a regular expression in a path. Immutable.
+ *
+ * <p>The expression sees the normal form, as routes do, so {@code /%6Fld} cannot slip past {@code ^/old}. The result is
+ * cut from the client's own bytes and keeps their escapes.
+ */
+@NullMarked
+final class RegexChange implements PathChange {
+
+    private final Pattern regex;
+    private final List<String> literals;
+    private final int[] groups;
+
+    RegexChange(Pattern regex, RewriteConfig.Replacement to) {
+        this.regex = regex;
+        this.literals = to.literals();
+        this.groups = to.groups().stream()
+                .mapToInt(group -> RewriteConfig.group(regex, group))
+                .toArray();
+    }
+
+    @Override
+    public boolean write(byte[] path, int from, int to, TextBuffer out) {
+        int[] offsets = new int[to - from + 1];
+        Matcher match = regex.matcher(normalForm(path, from, to, offsets));
+        if (!match.find()) {
+            return false;
+        }
+        out.add(path, from, offsets[match.start()]);
+        // The rest of the path belongs before a query that the replacement has.
+        boolean inQuery = false;
+        for (int i = 0; i < literals.size(); i++) {
+            String literal = literals.get(i);
+            int mark = inQuery ? -1 : literal.indexOf('?');
+            if (mark >= 0) {
+                out.add(literal.substring(0, mark));
+                out.add(path, offsets[match.end()], to);
+                inQuery = true;
+            }
+            out.add(literal.substring(Math.max(0, mark)));
+            if (i < groups.length && match.start(groups[i]) >= 0) {
+                Escaping escaping = inQuery ? Escaping.PATH_IN_QUERY : Escaping.NONE;
+                escaping.write(path, offsets[match.start(groups[i])], offsets[match.end(groups[i])], out);
+            }
+        }
+        if (!inQuery) {
+            out.add(path, offsets[match.end()], to);
+        }
+        out.startWithOneSlash();
+        return true;
+    }
+
+    /** Decodes unreserved characters (RFC 3986 section 6.2.2), and notes the offset in the path of each character. */
+    private static String normalForm(byte[] path, int from, int to, int[] offsets) {
+        StringBuilder normal = new StringBuilder(to - from);
+        for (int at = from; at < to; at += DotSegments.width(path, at, to)) {
+            int octet = DotSegments.octet(path, at, to);
+            boolean unreserved = (octet < 0x80 && Character.isLetterOrDigit(octet)) || "-._~".indexOf(octet) >= 0;
+            boolean escaped = DotSegments.width(path, at, to) == 3 && !unreserved;
+            for (int i = 0; i < (escaped ? 3 : 1); i++) {
+                offsets[normal.length()] = at + i;
+                normal.append(escaped ? Character.toUpperCase((char) path[at + i]) : (char) octet);
+            }
+        }
+        offsets[normal.length()] = to;
+        return normal.toString();
+    }
+}

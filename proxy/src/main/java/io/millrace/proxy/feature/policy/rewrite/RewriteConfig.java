@@ -1,0 +1,50 @@
+package io.millrace.proxy.feature.policy.rewrite;
+
+import com.google.re2j.Pattern;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.ValueTemplate;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The policy {@code rewrite}. It has a prefix, or a regular expression with a replacement, or only a host. */
+@NullMarked
+record RewriteConfig(
+        @Nullable String prefix,
+        @Nullable Pattern regex,
+        @Nullable Replacement to,
+        @Nullable ValueTemplate host) implements PolicyConfig {
+
+    /** The text that replaces a match: a literal, then pairs of a group's number or name and a literal. */
+    public record Replacement(String text, List<String> literals, List<String> groups) {}
+
+    /** The number of a group that a replacement refers to, or -1 if the pattern has none such. */
+    public static int group(Pattern regex, String reference) {
+        if (!reference.matches("[0-9]{1,3}")) {
+            return regex.namedGroups().getOrDefault(reference, -1);
+        }
+        int number = Integer.parseInt(reference);
+        return number <= regex.groupCount() ? number : -1;
+    }
+
+    @Override
+    public boolean replacesPrefix() {
+        return prefix != null;
+    }
+
+    @Override
+    public String describe() {
+        StringJoiner parts = new StringJoiner(", ", "rewrite: ", "");
+        if (prefix != null) {
+            parts.add("prefix to " + prefix);
+        }
+        if (regex != null && to != null) {
+            parts.add(regex.pattern() + " to " + to.text());
+        }
+        if (host != null) {
+            parts.add("host to " + host.text());
+        }
+        return parts.toString();
+    }
+}

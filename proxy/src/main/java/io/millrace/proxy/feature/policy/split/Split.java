@@ -1,0 +1,91 @@
+package io.millrace.proxy.feature.policy.split;
+
+import io.millrace.proxy.backend.pool.KeyRule;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.HashConfig;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.ProxyAction;
+import io.millrace.proxy.traffic.policy.Request;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The action {@code split}: shares a route's requests between pools by weight.
+ *
+ * <p>A client with a sticky session stays with its pool. A pool with weight 0 gets nothing, so that a rollback reaches
+ * everybody. A pool that cannot serve leaves its share to the others.
+ */
+@NullMarked
+final class Split implements ProxyAction {
+
+    /** 2^64 divided by the golden ratio. Its multiples spread evenly, so even a few requests follow the weights. */
+    private static final long STEP = 0x9E3779B97F4A7C15L;
+
+    private record Share(Pool pool, int weight, PolicyCounter chosen) {}
+
+    private final Share[] shares;
+    private final @Nullable KeyRule clientKey;
+    private final AtomicLong sequence = new AtomicLong();
+
+    Split(SplitConfig config, Function<String, Pool> pools, PolicyScope scope) {
+        this.shares = config.shares().stream()
+                .map(share ->
+                        new Share(pools.apply(share.pool()), share.weight(), scope.counter("split", share.pool())))
+                .filter(share -> share.weight() > 0)
+                .toArray(Share[]::new);
+        this.clientKey = Arrays.stream(shares)
+                .map(share -> share.pool().keyRuleOrNull())
+                .filter(rule -> rule != null && rule.on() != HashConfig.On.PATH)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public Pool pool(Request request) {
+        Share share = choose(request);
+        request.record(share.chosen());
+        return share.pool();
+    }
+
+    private Share choose(Request request) {
+        long serving = 0;
+        for (int i = 0; i < shares.length; i++) {
+            Pool pool = shares[i].pool();
+            if (pool.canServe() || pool.awaitsChecks()) {
+                if (request.owner().hasSession(pool)) {
+                    return shares[i];
+                }
+                serving |= 1L << i;
+            }
+        }
+        // A pool that hashes on the client expects to see it again, so the same key chooses the pool.
+        long point = STEP
+                * (clientKey == null
+                        ? sequence.getAndIncrement()
+                        : request.owner().hashKey(clientKey));
+        return at(point, serving == 0 ? -1 : serving);
+    }
+
+    /** The share at a point between 0 and 2^64, among those whose bit is set in {@code candidates}. */
+    private Share at(long point, long candidates) {
+        long total = 0;
+        for (int i = 0; i < shares.length; i++) {
+            total += weight(i, candidates);
+        }
+        long rest = ((point >>> 32) * total) >>> 32;
+        int index = 0;
+        while (rest >= weight(index, candidates)) {
+            rest -= weight(index, candidates);
+            index++;
+        }
+        return shares[index];
+    }
+
+    private int weight(int index, long candidates) {
+        return (candidates & (1L << index)) == 0 ? 0 : shares[index].weight();
+    }
+}

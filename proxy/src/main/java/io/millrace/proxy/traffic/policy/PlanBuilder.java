@@ -1,0 +1,76 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.stats.tally.Tally;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the steps of a {@link RoutePlan}. Steps of one kind run in the order in which they were added. */
+@NullMarked
+public final class PlanBuilder {
+
+    private final List<RequestFilter> requestFilters = new ArrayList<>();
+    private final List<RequestEdit> requestEdits = new ArrayList<>();
+    private final List<ResponseFilter> responseFilters = new ArrayList<>();
+    private int rateLimitsEnd = -1;
+    private @Nullable Action action;
+    private @Nullable BodyLimit bodyLimit;
+    private RouteTimeouts timeouts = RouteTimeouts.INHERITED;
+    private @Nullable Retries retries;
+
+    public void filterRequests(RequestFilter filter) {
+        requestFilters.add(filter);
+    }
+
+    public void editRequests(RequestEdit edit) {
+        requestEdits.add(edit);
+    }
+
+    public void filterResponses(ResponseFilter filter) {
+        responseFilters.add(filter);
+    }
+
+    public void action(Action action) {
+        this.action = action;
+    }
+
+    public void bodyLimit(BodyLimit bodyLimit) {
+        this.bodyLimit = bodyLimit;
+        requestFilters.add(bodyLimit);
+    }
+
+    public void timeouts(RouteTimeouts timeouts) {
+        this.timeouts = timeouts;
+    }
+
+    public void retries(Retries retries) {
+        this.retries = retries;
+    }
+
+    /** Adds the filters and edits of a listener's policy, which can have no other steps. */
+    public void include(PlanBuilder shared) {
+        if (shared.action != null || !shared.forwarding(List.of()).equals(Forwarding.PLAIN)) {
+            throw new IllegalArgumentException("a policy that merges by ADD can only add filters and edits");
+        }
+        requestFilters.addAll(shared.requestFilters);
+        requestEdits.addAll(shared.requestEdits);
+        responseFilters.addAll(shared.responseFilters);
+    }
+
+    /** Marks the place for the rate limits of other routes. The first call counts. */
+    public void endRateLimits() {
+        if (rateLimitsEnd < 0) {
+            rateLimitsEnd = requestFilters.size();
+        }
+    }
+
+    public RoutePlan build(String label, Tally tally) {
+        return new RoutePlan(
+                label, tally, requestFilters, rateLimitsEnd, action, forwarding(requestEdits), responseFilters);
+    }
+
+    private Forwarding forwarding(List<RequestEdit> edits) {
+        return new Forwarding(edits, bodyLimit, timeouts, retries);
+    }
+}

@@ -1,0 +1,35 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.RouteConfig;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a policy may use while it is compiled.
+ *
+ * @param listener the listener's name
+ * @param route null for a listener's shared policy, and for requests that match no route
+ * @param pools finds the pools that the policy names
+ */
+@NullMarked
+public record PolicyContext(
+        String listener, @Nullable RouteConfig route, PolicyScope scope, Function<String, Pool> pools) {
+
+    public Pool pool(String name) {
+        return pools.apply(name);
+    }
+
+    /** The paths that the route matches; empty for any. */
+    public List<String> paths() {
+        return route == null ? List.of() : route.match().paths();
+    }
+
+    /** Equal for the same listener or route in the next configuration. It tells apart routes that share a scope. */
+    public Object owner() {
+        return route == null ? listener : Objects.requireNonNullElse(route.name(), route.match());
+    }
+}
