@@ -175,7 +175,7 @@ final class Http2Upstream extends SharedUpstream
 
     /** Whether the endpoint takes a WebSocket. */
     boolean tunnels() {
-        return connection.peerTunnels();
+        return connection.settings().peerTunnels();
     }
 
     /** Whether other exchanges could lose their requests with it. */
@@ -190,9 +190,9 @@ final class Http2Upstream extends SharedUpstream
      *     its limit (RFC 9113 section 6.5.2)
      */
     boolean takesHead(int bytes, int fields) {
-        return connection.peerHeaderListBytes() < 0
+        return connection.settings().peerHeaderListBytes() < 0
                 ? bytes <= USUAL_HEAD_BYTES
-                : bytes + 32L * fields <= connection.peerHeaderListBytes();
+                : bytes + 32L * fields <= connection.settings().peerHeaderListBytes();
     }
 
     /** The head of a request is on its way. */
@@ -208,7 +208,7 @@ final class Http2Upstream extends SharedUpstream
      */
     boolean headRefused() {
         boolean blamed = endCode != ErrorCode.NO_ERROR && endCode != ErrorCode.HTTP_1_1_REQUIRED;
-        boolean named = endCode == ErrorCode.NO_ERROR && connection.peerHeaderListBytes() >= 0;
+        boolean named = endCode == ErrorCode.NO_ERROR && connection.settings().peerHeaderListBytes() >= 0;
         return askedToEnd && (blamed || named) && headBytes > answeredHeadBytes && !takesHead(headBytes, headFields);
     }
 
@@ -227,7 +227,7 @@ final class Http2Upstream extends SharedUpstream
     protected boolean roomy() {
         return opening == null
                 && !connection.finishing()
-                && connection.streamCount() < Math.min(maxStreams, connection.peerMaxStreams())
+                && connection.streamCount() < Math.min(maxStreams, connection.settings().peerMaxStreams())
                 && !spared();
     }
 
@@ -242,7 +242,7 @@ final class Http2Upstream extends SharedUpstream
 
     @Override
     protected boolean barred() {
-        return connection.peerMaxStreams() == 0;
+        return connection.settings().peerMaxStreams() == 0;
     }
 
     /** A stream for one exchange. Errors: {@link IllegalStateException} where there is no room. */

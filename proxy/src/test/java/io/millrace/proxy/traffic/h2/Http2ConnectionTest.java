@@ -173,9 +173,9 @@ class Http2ConnectionTest {
             arrive(Http2Client.bytes(FrameType.DATA, 0, 305, new byte[5]));
             arrive(reset(307));
             assertThat(connection.streamCount()).isEqualTo(8);
-            connection.sendHeldResets(worker.coarseNanos());
+            connection.resets.sendHeld(worker.coarseNanos());
             assertThat(takeResets()).isZero();
-            connection.sendHeldResets(worker.coarseNanos() + HeldResets.HELD_NANOS);
+            connection.resets.sendHeld(worker.coarseNanos() + HeldResets.HELD_NANOS);
             assertThat(takeResets()).isEqualTo(8);
             assertThat(connection.streamCount()).isZero();
         });
