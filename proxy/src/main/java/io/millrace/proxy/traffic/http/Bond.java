@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * What binds the client of one request to an endpoint, in whichever way its pool has: a cookie of the proxy's, a table, or nothing.
  *
- * <p>Threading: the worker of the client's connection. Limits: nothing is allocated, but for an answer that gives a cookie.
+ * <p>Threading: the worker of the client's connection. Limits: nothing is allocated for each request, but for an answer that gives a cookie.
  */
 final class Bond {
 
@@ -25,12 +25,23 @@ final class Bond {
     }
 
     private final CookieBond cookie = new CookieBond();
-    private final SessionBond table;
+    private final Worker worker;
+
+    /** Null until a pool with a table is used, which keeps idle connections small. */
+    private SessionBond table;
+
     private Way way = Way.NONE;
     private boolean forwardedSecure;
 
     Bond(Worker worker) {
-        this.table = new SessionBond(worker);
+        this.worker = worker;
+    }
+
+    private SessionBond table() {
+        if (table == null) {
+            table = new SessionBond(worker);
+        }
+        return table;
     }
 
     /** Begins with a request. The proxy's own cookie is taken out of it. */
@@ -41,7 +52,7 @@ final class Bond {
             cookie.read(pool, affinity, head);
         } else if (pool.affinityOrNull() instanceof TableAffinity affinity) {
             way = Way.TABLE;
-            table.read(pool, affinity, head, client, nowNanos);
+            table().read(pool, affinity, head, client, nowNanos);
         } else {
             way = Way.NONE;
         }
@@ -53,7 +64,7 @@ final class Bond {
             return CookieBond.isBound(affinity, head);
         }
         return pool.affinityOrNull() instanceof TableAffinity affinity
-                && table.isBound(affinity, head, client, nowNanos);
+                && table().isBound(affinity, head, client, nowNanos);
     }
 
     /** Notes what a trusted proxy says about the original client. Call it after {@link #read}. */

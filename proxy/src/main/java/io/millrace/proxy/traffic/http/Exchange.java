@@ -111,7 +111,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     /**
      * Begins with a request whose head is complete.
      *
-     * <p>Ownership: takes {@code requestHead}; its body follows through {@link BackendCall#requestData}.
+     * <p>Ownership: takes {@code requestHead}; its body follows through {@link RequestSender#requestData}.
      */
     void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
         RoutePlan route = current.routes().match(requestHead);

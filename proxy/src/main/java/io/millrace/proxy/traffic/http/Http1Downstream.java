@@ -10,16 +10,11 @@ import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
-import io.millrace.proxy.traffic.http.ResponseHeadWriter.Persistence;
 import io.millrace.proxy.traffic.l4.Relay;
-import io.millrace.proxy.traffic.policy.LocalResponse;
-import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.traffic.wire.ResponseHead;
-import io.millrace.proxy.traffic.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A client's HTTP/1.1 connection: reads one request after the other, hands each to the {@link Exchange}, and writes the
- * answers in the same order.
+ * A client's HTTP/1.1 connection: reads one request head after the other, hands each to its {@link Http1ServerStream},
+ * and decides when the connection pauses and ends.
  *
  * <p>Threading: its worker.
  *
@@ -38,7 +33,7 @@ import java.util.function.Supplier;
  *
  * <p>Spec: RFC 9112.
  */
-public final class Http1Downstream extends HttpDownstream implements DownstreamStream, SocketHandler {
+public final class Http1Downstream extends HttpDownstream implements SocketHandler {
 
     /*
      *            first byte                head complete               answer complete
@@ -46,6 +41,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
      *      │                      │ refused                  │ last answer, failure
      *      └──────────────────────┴──────────────────────────┴──> CLOSING (or a tunnel, which is no business of ours)
      *
+     * AWAITING_WRITES is RESTING with too many responses unsent: no input is read until the client has taken them.
      * While RESTING, the rest of a request body that a local response did not need may still be read and dropped.
      *
      * Every way out of IN_EXCHANGE goes through `answered`. Input is looked at in `consume` only, which is not reentrant:
@@ -53,6 +49,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
      */
     private enum State {
         RESTING,
+        AWAITING_WRITES,
         READING_HEAD,
         IN_EXCHANGE,
         CLOSING
@@ -68,18 +65,11 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     /** How the preface of HTTP/2 begins: as a request of the method PRI, up to where no such target can be. */
     private static final byte[] PREFACE_LINE = FieldLines.ascii("PRI * ");
 
-    /** The most of a request body that is read and dropped after a local response, to keep the connection open. */
-    private static final int MAX_DISCARDED_BYTES = 256 * 1024;
-
     /** The heap of a connection with its exchange and client, without its socket. */
     private static final int OBJECT_BYTES = 1280;
 
-    private final Outgoing out;
-    private final BodyWriter answer;
-    private final BodyReader body = new BodyReader(TrailerRule.OF_REQUEST);
-    private final BodyClock bodyClock = new BodyClock();
+    private final Http1ServerStream stream;
     private final Exchange exchange;
-    private final BackendCall call;
     private final Deadline deadline = new ClientDeadline();
 
     private State state = State.RESTING;
@@ -88,7 +78,6 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     private Relay tunnel;
     private boolean consuming;
     private boolean paused;
-    private boolean awaitingWrites;
     private boolean inputEnded;
     private boolean draining;
     private boolean served;
@@ -99,19 +88,6 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     private long arrivedNanos;
     private int answersAhead;
     private long unsentBytes;
-
-    private Spoken spoken = Spoken.HTTP_1_1;
-
-    /** Whether nothing is to come after the request: it says so, and has no body, behind which old clients send another CRLF. */
-    private boolean clientEnds;
-
-    private boolean keepAlive;
-    private boolean sayKeepAlive;
-    private boolean chunkedUnderstood;
-    private boolean expectsContinue;
-    private int discardedBytes;
-    private boolean answerHeadWritten;
-    private int writesBeforeAnswer;
 
     /**
      * Ownership: the socket, which has not begun.
@@ -125,10 +101,8 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             HttpCounters counters,
             Supplier<HttpSettings> running) {
         super(owner, http, socket, counters, running);
-        this.out = new Outgoing(socket, worker.spareBuffers());
-        this.answer = new BodyWriter(out);
-        this.exchange = new Exchange(http, this, counters);
-        this.call = exchange.backend();
+        this.stream = new Http1ServerStream(this);
+        this.exchange = stream.exchange;
     }
 
     // ---- input ----------------------------------------------------------------------------------------------------
@@ -143,7 +117,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         if (tunnel != null) {
             return IpLiteral.textWithPort(tunnel.backend());
         }
-        Endpoint endpoint = call.endpointOrNull();
+        Endpoint endpoint = exchange.backend().endpointOrNull();
         return endpoint == null ? null : endpoint.identity().hostAndPort();
     }
 
@@ -164,8 +138,10 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         consume(in);
         if (!wanted(in)) {
             resumeReading();
-            spliceBody();
-            pauseWhenBlocked();
+            stream.spliceBody();
+            if (stream.tryBlock()) {
+                pause();
+            }
         } else {
             pending = worker.allocator().directBuffer(in.readableBytes()).writeBytes(in);
             pauseWhenFull();
@@ -174,39 +150,12 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
 
     @Override
     public void onTurnEnd() {
-        call.flushRequest();
-        if (socket.splicing() && call.requestBlocked()) {
-            bodyClock.block(clientNanos());
-        }
-    }
-
-    /** Lets the rest of a large body pass inside the kernel once it comes faster than it is read. */
-    private void spliceBody() {
-        boolean large = state == State.IN_EXCHANGE && body.remaining() >= HttpWorker.SPLICED_BYTES;
-        if (large && socket.moreMayFollow()) {
-            call.spliceRequest(socket, body.remaining());
-        }
-    }
-
-    /** Takes no more of a body than the backend does: what it has not taken is all that waits in memory. */
-    private void pauseWhenBlocked() {
-        boolean inBody = state == State.IN_EXCHANGE && !body.complete() && !socket.splicing();
-        if (inBody && call.requestBlocked() && !call.wantsRequestData()) {
-            bodyClock.block(clientNanos());
-            paused = true;
-            socket.reading(false);
-        }
+        stream.onTurnEnd();
     }
 
     @Override
     public void onSpliced(long bytes) {
-        bodyClock.unblock(clientNanos());
-        bodyClock.received(bytes);
-        body.passed(bytes);
-        call.requestSpliced(bytes);
-        if (body.complete()) {
-            call.requestEnd(null, 0);
-        }
+        stream.onSpliced(bytes);
     }
 
     private void consumePending() {
@@ -231,8 +180,9 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             boolean progress = true;
             while (progress && in.isReadable() && state != State.CLOSING) {
                 progress = state == State.IN_EXCHANGE
-                        ? readBody(in)
-                        : !awaitingWrites && (body.complete() ? readHead(in) : discardBody(in));
+                        ? stream.readBody(in)
+                        : state != State.AWAITING_WRITES
+                                && (stream.requestComplete() ? readHead(in) : stream.discardBody(in));
             }
         } finally {
             consuming = false;
@@ -246,9 +196,13 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
 
     private void pauseWhenFull() {
         if (!paused && pending.readableBytes() >= settings.bufferBytes() / 4) {
-            paused = true;
-            socket.reading(false);
+            pause();
         }
+    }
+
+    private void pause() {
+        paused = true;
+        socket.reading(false);
     }
 
     private void resumeReading() {
@@ -259,15 +213,15 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     }
 
     /** Reads on in what was kept, now that something has changed. */
-    private void pump() {
+    void pump() {
         if (consuming) {
             return;
         }
         if (pending != null) {
             consumePending();
-            call.flushRequest();
+            exchange.backend().sender.flushRequest();
         } else {
-            bodyClock.unblock(clientNanos());
+            stream.unblock();
             resumeReading();
         }
         closeIfNothingCanFollow();
@@ -276,20 +230,20 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     /** After FIN: what was received before it is still answered, what it cut short is not. */
     private void closeIfNothingCanFollow() {
         // A client that gives up looks like one that half-closes. A place in the queue is too scarce to keep for it.
-        if (inputEnded && state == State.IN_EXCHANGE && call.queued()) {
+        if (inputEnded && state == State.IN_EXCHANGE && exchange.backend().queued()) {
             exchange.abandon(Failure.CLIENT_GONE);
             closeAfterAnswer();
             return;
         }
-        if (!inputEnded || pending != null || awaitingWrites || state == State.CLOSING) {
+        if (!inputEnded || pending != null || state == State.AWAITING_WRITES || state == State.CLOSING) {
             return;
         }
         if (state != State.IN_EXCHANGE) {
             closeAfterAnswer();
-        } else if (!body.complete()) {
+        } else if (!stream.requestComplete()) {
             exchange.abandon(Failure.CLIENT_GONE);
-            if (answerHeadWritten) {
-                cut();
+            if (stream.answerHeadWritten()) {
+                stream.cut();
             } else {
                 closeAfterAnswer();
             }
@@ -363,97 +317,33 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         head = null;
         state = State.IN_EXCHANGE;
         served = true;
-        keepAlive = complete.keepAlive();
-        chunkedUnderstood = complete.minorVersion() > 0;
-        sayKeepAlive = keepAlive && !chunkedUnderstood;
-        expectsContinue = complete.expectContinue();
-        discardedBytes = 0;
-        answerHeadWritten = false;
-        body.begin(complete.framing(), complete.contentLength(), settings.rules());
-        clientEnds = !keepAlive && body.complete();
-        bodyClock.reset();
-        if (!body.complete() && !complete.expectContinue()) {
-            startBodyClock();
-        }
-        spoken = chunkedUnderstood ? Spoken.HTTP_1_1 : Spoken.HTTP_1_0;
-        exchange.begin(complete, settings, trusted, client);
+        stream.begin(complete);
     }
 
     @Override
-    public Spoken spoken() {
-        return spoken;
+    Spoken spoken() {
+        return stream.spoken();
     }
 
-    @Override
-    public long callNanos() {
-        return Long.MAX_VALUE;
+    boolean inExchange() {
+        return state == State.IN_EXCHANGE;
     }
 
-    @Override
-    public long arrivedNanos(long nowNanos) {
+    /** Whether it is between two requests. */
+    private boolean resting() {
+        return state == State.RESTING || state == State.AWAITING_WRITES;
+    }
+
+    /** When the first byte of the request came whose head is complete at {@code nowNanos}. */
+    long takeArrivedNanos(long nowNanos) {
         long since = arrivedNanos == 0 ? nowNanos : arrivedNanos;
         arrivedNanos = 0;
         return since;
     }
 
-    /** Hands on body data as far as the exchange takes it; returns whether the loop may go on. */
-    private boolean readBody(ByteBuf in) {
-        if (body.complete()) {
-            return false;
-        }
-        if (!call.wantsRequestData()) {
-            bodyClock.block(clientNanos());
-            return false;
-        }
-        bodyClock.unblock(clientNanos());
-        int bytes = body.nextBytes(in);
-        if (bytes > 0) {
-            startBodyClock();
-            bodyClock.received(bytes);
-            call.requestData(in, bytes);
-            body.taken(bytes);
-            if (state != State.IN_EXCHANGE) {
-                return true;
-            }
-        }
-        if (body.refusal() != null) {
-            counters.refusals().get(body.refusal()).increment();
-            exchange.fail(Failure.BAD_BODY);
-            return false;
-        }
-        if (body.complete()) {
-            call.requestEnd(body.trailersOrNull(), body.trailersLength());
-        }
-        return true;
-    }
-
-    /** Drops body data that nobody needs; returns whether the loop may go on. */
-    private boolean discardBody(ByteBuf in) {
-        int before = in.readableBytes();
-        int bytes = body.nextBytes(in);
-        if (bytes > 0) {
-            in.skipBytes(bytes);
-            body.taken(bytes);
-        }
-        discardedBytes += before - in.readableBytes();
-        if (body.refusal() != null || discardedBytes > MAX_DISCARDED_BYTES) {
-            closeAfterAnswer();
-            return false;
-        }
-        if (body.complete()) {
-            body.dropTrailers();
-        }
-        return true;
-    }
-
-    /** A client that waits for 100 (Continue) may or may not send its body, so the next request could not be found. */
-    private boolean canDiscardBody() {
-        return exchange.respondsLocally() && !expectsContinue && body.remaining() <= MAX_DISCARDED_BYTES;
-    }
-
     private void refuse(Refusal refusal) {
         noteRefused(refusal);
-        closeWithError(refusal.status(), refusal.reason(), readsHeadRequest());
+        stream.closeWithError(refusal.status(), refusal.reason(), readsHeadRequest());
     }
 
     /** Whether the head that is read now began with HEAD, so that an answer to it has no body. */
@@ -470,85 +360,6 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     // ---- the answer -----------------------------------------------------------------------------------------------
 
     @Override
-    public boolean requestComplete() {
-        return body.complete();
-    }
-
-    @Override
-    public void resumeRequest() {
-        pump();
-    }
-
-    @Override
-    public void answerInterim(ResponseHead interim) {
-        ResponseHeadWriter.writeInterim(out.room(ResponseHeadWriter.bound(interim)), interim);
-        if (interim.status() == 100 && !body.complete()) {
-            startBodyClock();
-        }
-    }
-
-    @Override
-    public void answerHead(ResponseHead response, BodyFraming received) {
-        out.flush();
-        writesBeforeAnswer = out.writes();
-        answerHeadWritten = true;
-        BodyFraming framing = framingFor(received);
-        if (framing == BodyFraming.UNTIL_CLOSE
-                || !body.complete() && !canDiscardBody()
-                || draining
-                || worker.endsKeepAlive()) {
-            keepAlive = false;
-        }
-        Persistence persistence =
-                !keepAlive ? Persistence.CLOSING : sayKeepAlive ? Persistence.KEPT_SAID : Persistence.KEPT;
-        boolean sayEmpty = received == BodyFraming.NONE && response.framing(exchange.toHead()) != BodyFraming.NONE;
-        ResponseHeadWriter.write(
-                out.room(ResponseHeadWriter.bound(response)), response, framing, sayEmpty, persistence);
-        answer.begin(framing);
-    }
-
-    private BodyFraming framingFor(BodyFraming received) {
-        return switch (received) {
-            case NONE, LENGTH -> received;
-            case CHUNKED, UNTIL_CLOSE -> chunkedUnderstood ? BodyFraming.CHUNKED : BodyFraming.UNTIL_CLOSE;
-        };
-    }
-
-    @Override
-    public void answerData(ByteBuf source, int bytes) {
-        answer.data(source, bytes);
-    }
-
-    @Override
-    public void spliceAnswer(TcpSocket source, long bytes) {
-        if (answer.framing() == BodyFraming.LENGTH && source.canSplice(socket)) {
-            out.flush();
-            source.splice(socket, bytes);
-        }
-    }
-
-    @Override
-    public void answerEnd(byte[] trailers, int trailersLength) {
-        answer.end(trailers, trailersLength);
-        answered();
-    }
-
-    @Override
-    public void flushAnswer() {
-        out.flush();
-    }
-
-    @Override
-    public boolean writable() {
-        return socket.writable();
-    }
-
-    @Override
-    public boolean throttled() {
-        return socket.throttled();
-    }
-
-    @Override
     public void onWritable() {
         exchange.onDownstreamWritable();
     }
@@ -558,54 +369,8 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         close();
     }
 
-    @Override
-    public boolean speaksGrpc() {
-        return false;
-    }
-
-    @Override
-    public boolean prepareError(Failure failure) {
-        if (answerHeadWritten) {
-            if (out.writes() != writesBeforeAnswer) {
-                return false;
-            }
-            out.discard();
-        }
-        evicted = failure.status() == 408;
-        if (!body.complete() || evicted) {
-            keepAlive = false;
-        }
-        return true;
-    }
-
-    @Override
-    public void abortAnswer(Failure failure) {
-        cut();
-    }
-
-    /** Ends an answer that has begun so that the client cannot take it for complete. */
-    private void cut() {
-        out.discard();
-        if (answer.framing() == BodyFraming.UNTIL_CLOSE) {
-            socket.reset();
-        } else {
-            close();
-        }
-    }
-
-    /** Sends an error outside an exchange, as the last response. */
-    private void closeWithError(int status, String text, boolean toHead) {
-        keepAlive = false;
-        exchange.refuse(LocalResponse.error(status, text).build(), toHead, settings, trusted, client);
-    }
-
     /** The answer is written: rests, goes on with the next request, or closes. */
-    private void answered() {
-        if (clientEnds) {
-            out.flushBeforeEnd();
-        } else {
-            out.flush();
-        }
+    void answered(boolean keepAlive) {
         if (!keepAlive || draining && pending == null) {
             closeAfterAnswer();
             return;
@@ -642,25 +407,21 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
 
     private void awaitWrites() {
         counters.pipelinePauses().increment();
-        awaitingWrites = true;
+        state = State.AWAITING_WRITES;
         socket.awaitSent();
     }
 
     @Override
     public void onSent() {
-        awaitingWrites = false;
         answersAhead = 0;
-        if (state == State.RESTING) {
+        if (resting()) {
+            state = State.RESTING;
             pump();
         }
     }
 
-    @Override
-    public void answerSwitched(
-            ResponseHead response, TcpSocket backend, boolean backendEnded, ByteBuf early, long idleNanos) {
-        out.flush();
-        ResponseHeadWriter.writeInterim(out.room(ResponseHeadWriter.bound(response)), response);
-        out.flush();
+    /** The 101 is written: see {@link DownstreamStream#answerSwitched}. */
+    void becomeTunnel(TcpSocket backend, boolean backendEnded, ByteBuf early, long idleNanos) {
         state = State.CLOSING;
         worker.cancelDeadline(deadline);
         exchange.dispose();
@@ -696,19 +457,27 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         draining = true;
         if (tunnel != null) {
             drainTunnel();
-        } else if (state == State.RESTING && pending == null) {
+        } else if (resting() && pending == null) {
             worker.setDeadline(deadline, LAST_REQUEST_NANOS);
         }
     }
 
+    boolean draining() {
+        return draining;
+    }
+
+    void setEvicted(boolean now) {
+        evicted = now;
+    }
+
     @Override
     public void disconnectFrom(Predicate<Endpoint> down) {
-        call.disconnectFrom(down, tunnel);
+        exchange.backend().disconnectFrom(down, tunnel);
     }
 
     @Override
     public void abort() {
-        if (state == State.RESTING && pending == null && !hasUnsent()) {
+        if (resting() && pending == null && !hasUnsent()) {
             close();
             return;
         }
@@ -717,9 +486,9 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
     }
 
     /** Closes at once only where the client has no reason to send more: what comes too late to be read would cost it the answer. */
-    private void closeAfterAnswer() {
-        boolean moreMayCome = state != State.RESTING && !clientEnds && !inputEnded;
-        boolean unread = consuming || pending != null || !body.complete() || state == State.READING_HEAD;
+    void closeAfterAnswer() {
+        boolean moreMayCome = !resting() && !stream.clientEnds() && !inputEnded;
+        boolean unread = consuming || pending != null || !stream.requestComplete() || state == State.READING_HEAD;
         state = State.CLOSING;
         dropInput();
         if (!moreMayCome && !unread && !hasUnsent()) {
@@ -732,7 +501,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         new LingeringClose(worker, socket, inputEnded, upload, this::ended).begin();
     }
 
-    private void close() {
+    void close() {
         state = State.CLOSING;
         socket.close();
     }
@@ -753,7 +522,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         exchange.abandon(Failure.CLIENT_GONE);
         state = State.CLOSING;
         dropInput();
-        out.discard();
+        stream.out.discard();
         worker.cancelDeadline(deadline);
         exchange.dispose();
         ended();
@@ -772,7 +541,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         if (!socket.open() || client == null) {
             return;
         }
-        footprint.add(OBJECT_BYTES + client.heldBytes() + body.heldBytes());
+        footprint.add(OBJECT_BYTES + client.heldBytes() + stream.body.heldBytes());
         privateUpstreams().measure(footprint);
         if (tunnel != null) {
             exchange.addTo(footprint);
@@ -786,7 +555,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             footprint.endUnfinished(arrivedNanos);
         } else if (state == State.IN_EXCHANGE || served && footprint.blocked()) {
             exchange.measure(footprint);
-        } else if (state == State.RESTING && !served) {
+        } else if (resting() && !served) {
             footprint.endTransfer(begunNanos(), HolderState.WAITING);
         } else {
             footprint.end(HolderState.IDLE);
@@ -807,7 +576,7 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
             noteHeadShed(mayRespond ? failure.status() : 0);
         } else if (state == State.IN_EXCHANGE) {
             worker.memory().countShed(ShedKind.REQUEST);
-            mayRespond &= !answerHeadWritten;
+            mayRespond &= !stream.answerHeadWritten();
             exchange.abandon(failure);
         } else {
             worker.memory().countShed(ShedKind.CONNECTION);
@@ -817,51 +586,34 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
         }
         if (mayRespond) {
             boolean toHead = state == State.READING_HEAD ? readsHeadRequest() : exchange.toHead();
-            closeWithError(failure.status(), failure.phrase(), toHead);
+            stream.closeWithError(failure.status(), failure.phrase(), toHead);
         } else {
             state = State.CLOSING;
             dropInput();
             socket.reset();
         }
-        body.dropTrailers();
+        stream.body.dropTrailers();
     }
 
     // ---- time -----------------------------------------------------------------------------------------------------
 
-    /** A clock that stands while the connection waits for its bandwidth group. */
-    private long clientNanos() {
-        return worker.coarseNanos() - socket.throttledNanos();
-    }
-
-    private void startBodyClock() {
-        if (settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
-            worker.setDeadline(deadline, settings.requestBodyNanos());
-        }
-    }
-
-    private void checkBodyClock() {
-        long leftNanos = call.exemptFromBodyRate()
-                ? settings.requestBodyNanos()
-                : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
-        if (leftNanos > 0) {
-            worker.setDeadline(deadline, leftNanos);
-        } else {
-            exchange.fail(Failure.BODY_TIMEOUT);
-        }
+    /** Sets the client's deadline. */
+    void arm(long delayNanos) {
+        worker.setDeadline(deadline, delayNanos);
     }
 
     /** The end of the client's time: to send a head, to go on with a body, or to rest. */
     private final class ClientDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            boolean resting = state == State.RESTING;
+            boolean resting = resting();
             long timeoutNanos = resting && served ? settings.clientIdleNanos() : settings.requestHeadNanos();
             if ((resting || state == State.READING_HEAD)
                     && socket.extendIfThrottled(this, resting && draining ? LAST_REQUEST_NANOS : timeoutNanos)) {
                 return;
             }
             switch (state) {
-                case RESTING -> {
+                case RESTING, AWAITING_WRITES -> {
                     if (draining && pending == null) {
                         closeAfterAnswer();
                     } else if (takesWhatIsUnsent()) {
@@ -875,13 +627,9 @@ public final class Http1Downstream extends HttpDownstream implements DownstreamS
                     counters.failures().get(Failure.HEAD_TIMEOUT).increment();
                     recordRefused(
                             Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
-                    closeWithError(Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.phrase(), readsHeadRequest());
+                    stream.closeWithError(Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.phrase(), readsHeadRequest());
                 }
-                case IN_EXCHANGE -> {
-                    if (bodyClock.running() && !body.complete()) {
-                        checkBodyClock();
-                    }
-                }
+                case IN_EXCHANGE -> stream.checkBodyClock();
                 case CLOSING -> {}
             }
         }

@@ -263,7 +263,7 @@ final class Http1Upstream extends LoneUpstream
     @Override
     protected void onEndpointDown() {
         if (!answerBegun) {
-            exchange.onEndpointDown();
+            exchange.repeats.onEndpointDown();
         }
     }
 
@@ -272,7 +272,7 @@ final class Http1Upstream extends LoneUpstream
         if (exchange == null) {
             closeIdle();
         } else {
-            exchange.onLinkDown(answerBegun);
+            exchange.repeats.onLinkDown(answerBegun);
         }
     }
 
@@ -334,9 +334,9 @@ final class Http1Upstream extends LoneUpstream
     /** Lets the rest of a large body pass inside the kernel once it comes faster than it is read, else waits for a slow client. */
     private void spliceBody() {
         if (body.remaining() >= HttpWorker.SPLICED_BYTES && socket.moreMayFollow()) {
-            exchange.spliceResponse(socket, body.remaining());
+            exchange.receiver.spliceResponse(socket, body.remaining());
         }
-        if (!socket.splicing() && exchange.downstreamFull()) {
+        if (!socket.splicing() && exchange.receiver.downstreamFull()) {
             paused = true;
             socket.reading(false);
         }
@@ -345,7 +345,7 @@ final class Http1Upstream extends LoneUpstream
     @Override
     public void onSpliced(long bytes) {
         body.passed(bytes);
-        exchange.onResponseSpliced(bytes);
+        exchange.receiver.onResponseSpliced(bytes);
         if (body.complete()) {
             finish();
         }
@@ -365,10 +365,10 @@ final class Http1Upstream extends LoneUpstream
             return false;
         }
         if (progress == Progress.REFUSED) {
-            exchange.onResponseRefused(head.refusal());
+            exchange.receiver.onResponseRefused(head.refusal());
             return false;
         }
-        if (exchange.mustAwaitBody(head)) {
+        if (exchange.receiver.mustAwaitBody(head)) {
             held = worker.allocator().directBuffer(in.readableBytes()).writeBytes(in);
             limitHeld();
             return false;
@@ -420,7 +420,7 @@ final class Http1Upstream extends LoneUpstream
         untidy |= head.bareLineFeeds();
         if (!interim) {
             if (reused && Surplus.responseFollows(head, framing, body, in)) {
-                exchange.onSurplus();
+                exchange.receiver.onSurplus();
                 return false;
             }
             headComplete = true;
@@ -432,7 +432,7 @@ final class Http1Upstream extends LoneUpstream
             reusable = head.reusable() && !untidy && keepAlive.allowsReuse() && framing != BodyFraming.UNTIL_CLOSE;
             body.begin(framing, head.contentLength(), HttpWorker.responseRules());
         }
-        if (!exchange.onResponseHead(head, framing, in)) {
+        if (!exchange.receiver.onResponseHead(head, framing, in)) {
             giveBackHead();
             return false;
         }
@@ -445,11 +445,11 @@ final class Http1Upstream extends LoneUpstream
 
     private void readBody(ByteBuf in) {
         for (int bytes = body.nextBytes(in); bytes > 0; bytes = body.nextBytes(in)) {
-            exchange.onResponseData(in, bytes);
+            exchange.receiver.onResponseData(in, bytes);
             body.taken(bytes);
         }
         if (body.refusal() != null) {
-            exchange.onResponseRefused(body.refusal());
+            exchange.receiver.onResponseRefused(body.refusal());
         }
     }
 
@@ -458,7 +458,7 @@ final class Http1Upstream extends LoneUpstream
             return;
         }
         if (reused && !headFlushed && Surplus.beginsWithResponse(in)) {
-            exchange.onSurplus();
+            exchange.receiver.onSurplus();
         } else {
             reusable &= !in.isReadable();
             finish();
@@ -467,14 +467,14 @@ final class Http1Upstream extends LoneUpstream
 
     private void finish() {
         BackendCall finished = exchange;
-        finished.onResponseEnd(body.trailersOrNull(), body.trailersLength(), reusable);
+        finished.receiver.onResponseEnd(body.trailersOrNull(), body.trailersLength(), reusable);
     }
 
     @Override
     public void onTurnEnd() {
         if (exchange != null) {
             headFlushed = true;
-            exchange.onResponseReadComplete();
+            exchange.receiver.onResponseReadComplete();
         } else if (releasedTo != null) {
             Pool pool = releasedTo;
             releasedTo = null;
@@ -525,7 +525,7 @@ final class Http1Upstream extends LoneUpstream
                 return;
             }
         }
-        exchange.onUpstreamLost(answerBegun);
+        exchange.repeats.onUpstreamLost(answerBegun);
     }
 
     @Override
@@ -546,7 +546,7 @@ final class Http1Upstream extends LoneUpstream
 
     private void lost() {
         if (exchange != null) {
-            exchange.onUpstreamLost(answerBegun);
+            exchange.repeats.onUpstreamLost(answerBegun);
         } else {
             closeIdle();
         }

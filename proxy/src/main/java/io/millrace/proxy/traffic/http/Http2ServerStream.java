@@ -269,10 +269,10 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
             return;
         }
         bodyClock.received(bytes);
-        if (held == null && !tunnelled && call.wantsRequestData()) {
+        if (held == null && !tunnelled && call.sender.wantsRequestData()) {
             startBodyClock();
             flushAtTurnEnd();
-            call.requestData(in, bytes);
+            call.sender.requestData(in, bytes);
             consumed(bytes);
         } else {
             hold(in, bytes);
@@ -336,23 +336,23 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
         if (tunnelled) {
             return;
         }
-        while (held != null && call.wantsRequestData()) {
+        while (held != null && call.sender.wantsRequestData()) {
             bodyClock.unblock(clientNanos());
             ByteBuf all = held;
             held = null;
             int bytes = all.readableBytes();
             try {
-                call.requestData(all, bytes);
+                call.sender.requestData(all, bytes);
             } finally {
                 all.release();
             }
             consumed(bytes);
         }
-        if (ended && !complete && held == null && call.takesRequestEnd()) {
+        if (ended && !complete && held == null && call.sender.takesRequestEnd()) {
             complete = true;
             byte[] lines = trailers;
             trailers = null;
-            call.requestEnd(lines, lines == null ? 0 : lines.length);
+            call.sender.requestEnd(lines, lines == null ? 0 : lines.length);
         }
     }
 
@@ -366,13 +366,13 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
     /** The turn in which something was handed on is over. */
     void flushRequest() {
         flushDue = false;
-        call.flushRequest();
+        call.sender.flushRequest();
     }
 
     @Override
     public void resumeRequest() {
         handOn();
-        call.flushRequest();
+        call.sender.flushRequest();
     }
 
     @Override

@@ -200,7 +200,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         boolean interim = head.status() < 200;
         if (refusal == null && head.status() == SWITCHING) {
             connection.noteAnswered();
-            exchange.onResponseHead(
+            exchange.receiver.onResponseHead(
                     head, BodyFraming.NONE, http.worker().allocator().heapBuffer(0, 0));
             return;
         }
@@ -213,7 +213,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         }
         noteTold();
         if (interim) {
-            exchange.onResponseHead(head, BodyFraming.NONE, null);
+            exchange.receiver.onResponseHead(head, BodyFraming.NONE, null);
         } else {
             onFinalHead(head, endStream);
         }
@@ -231,7 +231,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
             refuse(Refusal.WRONG_BODY_LENGTH);
             return;
         }
-        if (exchange.onResponseHead(head, framing(endStream), null) && endStream) {
+        if (exchange.receiver.onResponseHead(head, framing(endStream), null) && endStream) {
             finish(null, 0);
         }
     }
@@ -269,12 +269,12 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
             return;
         }
         noteTold();
-        exchange.onResponseData(in, bytes);
+        exchange.receiver.onResponseData(in, bytes);
         if (exchange == null) {
             return;
         }
         heldBytes += bytes;
-        if (!exchange.downstreamFull()) {
+        if (!exchange.receiver.downstreamFull()) {
             giveBackHeld();
         }
     }
@@ -336,13 +336,13 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
     private void finish(byte[] trailers, int length) {
         if (exchange != null) {
-            exchange.onResponseEnd(trailers, length, true);
+            exchange.receiver.onResponseEnd(trailers, length, true);
         }
     }
 
     private void refuse(Refusal refusal) {
         ending = ErrorCode.PROTOCOL_ERROR;
-        exchange.onResponseRefused(refusal);
+        exchange.receiver.onResponseRefused(refusal);
     }
 
     private void noteTold() {
@@ -356,7 +356,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     void onTurnEnd() {
         toldThisTurn = false;
         if (exchange != null) {
-            exchange.onResponseReadComplete();
+            exchange.receiver.onResponseReadComplete();
         }
     }
 
@@ -386,17 +386,17 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         }
         resetByPeer = true;
         if (!byPeer) {
-            exchange.onResponseRefused(Refusal.MALFORMED_HTTP2);
+            exchange.receiver.onResponseRefused(Refusal.MALFORMED_HTTP2);
         } else if (connection.headRefused() && !answerBegun) {
             exchange.onHeadRefused();
         } else if (code == ErrorCode.REFUSED_STREAM && !answerBegun) {
             endpoint().sharedCounters().refused().increment();
-            exchange.onUpstreamRefused();
+            exchange.repeats.onUpstreamRefused();
         } else if (code == ErrorCode.HTTP_1_1_REQUIRED && !answerBegun) {
             endpoint().sharedCounters().http1Required().increment();
-            exchange.onHttp1Required();
+            exchange.repeats.onHttp1Required();
         } else {
-            exchange.onUpstreamLost(answerBegun);
+            exchange.repeats.onUpstreamLost(answerBegun);
         }
     }
 
@@ -411,7 +411,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         if (connection.headRefused() && !answerBegun) {
             exchange.onHeadRefused();
         } else {
-            exchange.onUpstreamLost(answerBegun);
+            exchange.repeats.onUpstreamLost(answerBegun);
         }
     }
 
@@ -431,13 +431,13 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
     void onEndpointDown() {
         if (exchange != null && !answerBegun) {
-            exchange.onEndpointDown();
+            exchange.repeats.onEndpointDown();
         }
     }
 
     void onLinkDown() {
         if (exchange != null) {
-            exchange.onLinkDown(answerBegun);
+            exchange.repeats.onLinkDown(answerBegun);
         }
     }
 

@@ -6,12 +6,13 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.Retries;
+import io.millrace.proxy.traffic.wire.BodyFraming;
 
 /**
- * How often one exchange sends its request once more, and when: replays of what an endpoint may have begun to act on, within the pool's
+ * Whether one exchange sends its request once more, how often, and when: replays of what an endpoint may have begun to act on, within the pool's
  * budget, and requests that an endpoint has refused to begin with. Used for one exchange after the other.
  *
- * <p>Threading: the worker of the client's connection. Whether a request may be sent twice at all is for the exchange to say.
+ * <p>Threading: the worker of the client's connection.
  */
 final class Repeats implements Load.Waiter {
 
@@ -27,10 +28,12 @@ final class Repeats implements Load.Waiter {
     private static final int MAX_MOVES = 3;
 
     private final Worker worker;
-    private final BackendCall exchange;
+    private final BackendCall call;
+    private final Exchange exchange;
+    private final DownstreamStream downstream;
+    private final Request request;
     private final Search search;
     private Pool pool;
-    private Request request;
     private int replays;
     private int moves;
     private int refusals;
@@ -40,22 +43,130 @@ final class Repeats implements Load.Waiter {
 
     private boolean waiting;
 
-    Repeats(Worker worker, BackendCall exchange, Search search) {
-        this.worker = worker;
+    Repeats(BackendCall call, Exchange exchange, DownstreamStream downstream, Request request, Search search) {
+        this.worker = call.worker;
+        this.call = call;
         this.exchange = exchange;
+        this.downstream = downstream;
+        this.request = request;
         this.search = search;
     }
 
-    void begin(Pool replayed, Request sent) {
-        request = sent;
+    void begin(Pool replayed) {
         pool = replayed;
         replays = 0;
         moves = 0;
         refusals = 0;
     }
 
+    // ---- causes
+
+    /** The backend's connection ended before the answer was complete, or the backend gave the request up. */
+    void onUpstreamLost(boolean answerBegun) {
+        if (exchange.ageNanos() >= downstream.callNanos()) {
+            call.passage.end();
+            call.fail(Failure.CALL_DEADLINE);
+            return;
+        }
+        Endpoint endpoint = call.upstream().endpoint();
+        long uploadQuietNanos = downstream.requestComplete() ? 0 : exchange.quietNanos();
+        EndpointBlame.connectionLost(call.upstream(), call.passage, answerBegun, uploadQuietNanos, worker.nowNanos());
+        if (call.sent() && !answerBegun && repeatable() && tryReplay()) {
+            call.leaveUpstream();
+            replay(endpoint);
+        } else {
+            call.fail(Failure.ANSWER_CUT);
+        }
+    }
+
+    /** Sends the request again if its route retries this status and the retry budget has room. Returns whether it did. */
+    boolean tryRetry(int status) {
+        Retries retries = request.plan().forwarding().retries();
+        if (retries == null || !retries.covers(status) || !repeatable() || !tryReplayAtOnce()) {
+            return false;
+        }
+        Endpoint endpoint = call.upstream().endpoint();
+        call.passage.end();
+        call.leaveUpstream();
+        replayAtOnce(endpoint);
+        call.sendRest();
+        return true;
+    }
+
+    /** The endpoint has refused to begin with the request: that may go elsewhere, whatever its method, as long as all of it is here. */
+    void onUpstreamRefused() {
+        call.passage.countError();
+        call.passage.end();
+        if (!call.sender.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
+            call.fail(Failure.UNAVAILABLE);
+            return;
+        }
+        Endpoint endpoint = call.upstream().endpoint();
+        call.leaveUpstream();
+        refused(endpoint);
+        call.sendRest();
+    }
+
+    /**
+     * The endpoint takes the request over HTTP/1.1 only, and has not begun with it: where both versions may be spoken it goes out once more,
+     * as long as all of it is here.
+     *
+     * <p>Spec: RFC 9113 section 7.
+     */
+    void onHttp1Required() {
+        Endpoint endpoint = call.upstream().endpoint();
+        call.passage.end();
+        boolean allowed = search.finder.tryHttp1(endpoint);
+        if (!allowed || !call.sender.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
+            call.fail(Failure.HTTP1_REQUIRED);
+            return;
+        }
+        call.leaveUpstream();
+        search.againOverHttp1(endpoint);
+        call.sendRest();
+    }
+
+    /**
+     * The endpoint is down and nothing has come of the answer: the request moves to another one if it may. One that may not
+     * goes on waiting, since the endpoint may have acted on it and may still answer.
+     */
+    void onEndpointDown() {
+        if (call.sent() && repeatable() && tryMove()) {
+            call.passage.end();
+            Endpoint endpoint = call.upstream().endpoint();
+            call.leaveUpstream();
+            replay(endpoint);
+        }
+    }
+
+    /** As {@link #onEndpointDown}, but the endpoint stays a candidate, and is not blamed for whatever follows. */
+    void onLinkDown(boolean responseBegun) {
+        call.passage.excuse();
+        if (call.sent() && !responseBegun && repeatable() && tryMove()) {
+            call.passage.end();
+            call.leaveUpstream();
+            replay(null);
+            call.sendRest();
+        }
+    }
+
+    /**
+     * Whether the request may be sent once more although an endpoint may have begun to act on it: it is idempotent, and has no
+     * body or one that was kept whole.
+     */
+    private boolean repeatable() {
+        if (!request.hasHead() || !request.head().method().idempotent() || call.receiver.sawInterim()) {
+            return false;
+        }
+        return call.sender.keepsBodyForRetries()
+                ? downstream.requestComplete() && call.sender.sentBody.whole()
+                : !call.sender.sentBody.begun() && request.head().framing() == BodyFraming.NONE;
+    }
+
+    // ---- limits
+
     /** Whether a request whose connection was lost may be sent once more; it is, after {@link #replay}. */
-    boolean tryReplay() {
+    private boolean tryReplay() {
         if (policy() != null) {
             return tryCounted(replays < policy().count() && budgeted());
         }
@@ -67,7 +178,7 @@ final class Repeats implements Load.Waiter {
     }
 
     /** Whether a request whose endpoint is down may move; it does, with {@link #replay}. */
-    boolean tryMove() {
+    private boolean tryMove() {
         if (policy() != null) {
             return tryReplay();
         }
@@ -95,14 +206,14 @@ final class Repeats implements Load.Waiter {
      * Whether the route's policy and the budget allow a retry now; {@link #replayAtOnce} follows. It never waits for the budget, since
      * the client can have the response instead.
      */
-    boolean tryReplayAtOnce() {
+    private boolean tryReplayAtOnce() {
         boolean allowed =
                 replays < policy().count() && (holdsReplay || pool.load(worker).tryReplay());
         holdsReplay |= allowed;
         return tryCounted(allowed);
     }
 
-    void replayAtOnce(Endpoint left) {
+    private void replayAtOnce(Endpoint left) {
         pool.counters().replays().increment();
         search.leave(left);
         search.again();
@@ -113,7 +224,7 @@ final class Repeats implements Load.Waiter {
     }
 
     /** Searches anew, at once or when the budget has room. {@code left} is as for {@link Search#leave}. */
-    void replay(Endpoint left) {
+    private void replay(Endpoint left) {
         search.leave(left);
         if (holdsReplay || pool.load(worker).tryReplay()) {
             onReplayRoom();
@@ -121,7 +232,7 @@ final class Repeats implements Load.Waiter {
             setWaiting(true);
             pool.counters().replaysDelayed().increment();
             pool.load(worker).awaitReplay(this);
-            exchange.arm(pool.timeouts().connectBudget().toNanos());
+            call.arm(pool.timeouts().connectBudget().toNanos());
         }
     }
 
@@ -130,7 +241,7 @@ final class Repeats implements Load.Waiter {
         setWaiting(false);
         holdsReplay = true;
         pool.counters().replays().increment();
-        search.avoidIdle();
+        search.finder.avoidIdle();
         search.again();
     }
 
@@ -149,16 +260,16 @@ final class Repeats implements Load.Waiter {
     /** There was no room in time. */
     void onDeadline() {
         pool.counters().replaysRefused().increment();
-        exchange.fail(Failure.ANSWER_CUT);
+        call.fail(Failure.ANSWER_CUT);
     }
 
     /** Whether a request that an endpoint did not begin with may go elsewhere once more; it does, with {@link #refused}. */
-    boolean tryRefusal() {
+    private boolean tryRefusal() {
         return ++refusals <= MAX_REFUSALS;
     }
 
     /** Searches anew; costs nothing of the budget, since nobody has done any work. */
-    void refused(Endpoint left) {
+    private void refused(Endpoint left) {
         pool.counters().connectFailovers().increment();
         search.leave(left);
         search.again();

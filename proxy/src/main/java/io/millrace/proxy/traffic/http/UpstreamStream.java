@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * The backend's side of one exchange, as the exchange sees it: where the request goes, and where the answer comes from, which
- * is told to the {@link BackendCall} itself.
+ * is told to the {@link BackendCall} and its parts.
  *
  * <p>Threading: the connection's worker.
  */
@@ -31,7 +31,7 @@ interface UpstreamStream {
     /** Whether the endpoint has ended its connection for what clients did there, and not for a failure of its own. */
     boolean endedForClients();
 
-    /** Whether the endpoint may say that it did not begin with a request that has reached it: {@link BackendCall#onUpstreamRefused}. */
+    /** Whether the endpoint may say that it did not begin with a request that has reached it: {@link Repeats#onUpstreamRefused}. */
     boolean mayRefuse();
 
     /** Writes a request's head, not flushed yet, and waits for its answer. */

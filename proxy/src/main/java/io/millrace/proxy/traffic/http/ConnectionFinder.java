@@ -1,0 +1,350 @@
+package io.millrace.proxy.traffic.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.ConnectFailure;
+import io.millrace.proxy.backend.upstream.Connecting;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.backend.upstream.LoneUpstream;
+import io.millrace.proxy.backend.upstream.Prelude;
+import io.millrace.proxy.backend.upstream.SharedUpstream;
+import io.millrace.proxy.backend.upstream.SharedUpstreams;
+import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.TcpSocket;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a connection to the endpoint that a {@link Search} has picked: an idle one, a stream on a shared one, or a new
+ * one. It ends with {@link BackendCall#onFound} or {@link BackendCall#fail}, or sends the search to another endpoint.
+ *
+ * <p>Threading: the worker of the client's connection.
+ */
+@NullMarked
+final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Waiter, Http2Upstream.Greeted {
+
+    private final HttpWorker http;
+    private final Worker worker;
+    private final BackendCall call;
+    private final Search search;
+
+    /** The endpoint that was picked last. */
+    private @Nullable Endpoint target;
+
+    private @Nullable Connecting connecting;
+
+    /** Where the request waits for room on a shared connection. */
+    private @Nullable SharedUpstreams awaited;
+
+    /** An HTTP/2 connection for this request alone, while it waits for the endpoint's SETTINGS. */
+    private @Nullable Http2Upstream greeting;
+
+    private boolean idleAllowed;
+
+    ConnectionFinder(HttpWorker http, BackendCall call, Search search) {
+        this.http = http;
+        this.worker = http.worker();
+        this.call = call;
+        this.search = search;
+    }
+
+    void begin() {
+        idleAllowed = true;
+    }
+
+    private Pool pool() {
+        return search.pool();
+    }
+
+    /** Whether the pool's endpoints choose the HTTP version in the TLS handshake. */
+    private boolean negotiatesVersion() {
+        return pool().upstreamProtocol() == UpstreamProtocol.AUTO && pool().tlsOrNull() != null;
+    }
+
+    /** The endpoint to which a connection is being opened or waited for; null for none. */
+    @Nullable
+    Endpoint pendingEndpoint() {
+        return connecting != null || awaited != null || greeting != null ? target : null;
+    }
+
+    /** Cancels the connect or the wait, if there is one. */
+    void stop() {
+        if (connecting != null) {
+            connecting.cancel();
+            connecting = null;
+        }
+        if (awaited != null) {
+            awaited.stopWaiting(this);
+            awaited = null;
+        }
+        if (greeting != null) {
+            greeting.abandonGreeting();
+            greeting = null;
+        }
+    }
+
+    /** Uses no idle connection for the rest of this request: the backend may be closing it. */
+    void avoidIdle() {
+        idleAllowed = false;
+    }
+
+    /** Remembers that {@code endpoint} requires HTTP/1.1. Returns whether the pool allows that. */
+    boolean tryHttp1(Endpoint endpoint) {
+        if (negotiatesVersion()) {
+            endpoint.shared(worker).requireHttp1(worker.nowNanos());
+        }
+        return negotiatesVersion();
+    }
+
+    void measure(Footprint footprint) {
+        if (connecting != null) {
+            connecting.measure(footprint);
+        }
+    }
+
+    /** Connects have a deadline of their own; the waits for room, and for SETTINGS, have the exchange's. */
+    void onDeadline(long nowNanos) {
+        if (greeting != null) {
+            greeting.abandonGreeting();
+            failGreeting(ConnectFailure.TIMED_OUT);
+            return;
+        }
+        if (awaited == null) {
+            return;
+        }
+        long leftNanos = search.leftNanos(nowNanos);
+        if (leftNanos <= 0) {
+            call.fail(Failure.UNAVAILABLE);
+        } else {
+            call.arm(leftNanos);
+        }
+    }
+
+    /** Finds a connection to the endpoint that the search has picked. */
+    void goTo(Endpoint endpoint, long nowNanos) {
+        target = endpoint;
+        call.passage.begin(endpoint.traffic(), worker.index(), nowNanos);
+        boolean anyVersion = !wantsHttp1(endpoint, nowNanos);
+        if (anyVersion
+                && pool().mayShare()
+                && !call.logsIn()
+                && !endpoint.shared(worker).alone()) {
+            share(endpoint, endpoint.shared(worker), nowNanos);
+        } else {
+            goAlone(endpoint, nowNanos, anyVersion);
+        }
+    }
+
+    /** Never for gRPC, so that another client's request cannot force it onto HTTP/1.1. */
+    private boolean wantsHttp1(Endpoint endpoint, long nowNanos) {
+        return negotiatesVersion()
+                && (call.logsIn()
+                        || call.upgradesOverHttp1()
+                        || endpoint.shared(worker).http1Required(nowNanos))
+                && !call.speaksGrpc();
+    }
+
+    /** Takes an idle or new connection of its own. With {@code anyVersion} a TLS endpoint may choose HTTP/2. */
+    void goAlone(Endpoint endpoint, long nowNanos, boolean anyVersion) {
+        LoneUpstream idle = idleAllowed && pool().sendProxy() == SendProxy.OFF
+                ? endpoint.idle(worker).popOrNull()
+                : null;
+        if (idle != null) {
+            call.onFound((Http1Upstream) idle);
+        } else {
+            connect(endpoint, nowNanos, anyVersion);
+        }
+    }
+
+    // ---- shared connections
+
+    /**
+     * Takes a stream on a shared connection, or waits for one. An endpoint that allows no streams at all is waited for
+     * only if there is no other.
+     */
+    private void share(Endpoint endpoint, SharedUpstreams shared, long nowNanos) {
+        SharedUpstream roomy = shared.waiting() == 0 ? shared.roomyOrNull() : null;
+        if (roomy != null) {
+            sendOver(roomy);
+            return;
+        }
+        long leftNanos = search.leftNanos(nowNanos);
+        if (leftNanos <= 0) {
+            call.fail(Failure.UNAVAILABLE);
+            return;
+        }
+        if (shared.barred() && !search.hasTried(endpoint)) {
+            search.postpone(endpoint, nowNanos);
+            return;
+        }
+        int streams = pool().http2().maxStreams();
+        int connections = pool().http2().maxConnections();
+        if (!shared.tryAwait(this, streams * connections)) {
+            search.skip(endpoint, nowNanos);
+            return;
+        }
+        awaited = shared;
+        call.arm(leftNanos);
+        if (shared.lacks(connections, shared.exchangesOfEach(streams))) {
+            openOneMore(endpoint);
+        }
+        shared.handOutLater();
+    }
+
+    @Override
+    public void openOneMore(Endpoint endpoint) {
+        new SharedOpening(http, pool(), endpoint, requireNonNull(awaited), call.arrivedNanos())
+                .start(call.bufferBytes());
+    }
+
+    void sendOver(SharedUpstream shared) {
+        Http2Upstream connection = (Http2Upstream) shared;
+        if (!connection.tunnels() && call.opensWebSocket()) {
+            connection.endIfAlone();
+            tunnelOverHttp1(connection.endpoint());
+            return;
+        }
+        if (connection.carriesOthers() && !call.headFits(connection)) {
+            Endpoint endpoint = connection.endpoint();
+            share(endpoint, endpoint.forLongHeads(worker), worker.nowNanos());
+            return;
+        }
+        call.onFound(connection.newStream());
+    }
+
+    /** An endpoint that speaks both versions may accept a WebSocket over HTTP/1.1. */
+    private void tunnelOverHttp1(Endpoint endpoint) {
+        if (pool().upstreamProtocol() == UpstreamProtocol.AUTO) {
+            connect(endpoint, worker.nowNanos(), false);
+        } else {
+            call.fail(Failure.NO_TUNNEL);
+        }
+    }
+
+    @Override
+    public void onRoom(SharedUpstream connection) {
+        awaited = null;
+        call.passage.sent(worker.nowNanos());
+        sendOver(connection);
+        call.sendRest();
+    }
+
+    @Override
+    public void onAlone(Endpoint endpoint, TcpSocket socket) {
+        awaited = null;
+        onConnected(endpoint, socket);
+    }
+
+    @Override
+    public void onNoRoom(Endpoint endpoint) {
+        awaited = null;
+        search.onNoRoom(endpoint);
+    }
+
+    // ---- new connections
+
+    private void connect(Endpoint endpoint, long nowNanos, boolean anyVersion) {
+        long leftNanos = search.leftNanos(nowNanos);
+        if (leftNanos <= 0) {
+            call.fail(Failure.UNAVAILABLE);
+            return;
+        }
+        target = endpoint;
+        call.onConnecting(endpoint, nowNanos);
+        byte[] header = call.client().requestHeaderOrNull(pool().sendProxy());
+        connecting = new Connecting(worker, endpoint, this);
+        connecting.start(
+                call.bufferBytes(),
+                Math.min(leftNanos, pool().timeouts().connect().toNanos()),
+                anyVersion ? Prelude.ofHttp(header, pool().tlsOrNull()) : Prelude.ofHttp1(header, pool().tlsOrNull()));
+    }
+
+    @Override
+    public void onConnected(Endpoint endpoint, TcpSocket socket) {
+        connecting = null;
+        if (pool().rulesOut(endpoint)) {
+            // It went DOWN during the connect. The requests that it had have moved, and nothing would move this one.
+            socket.reset();
+            search.moveOnFrom(endpoint);
+            return;
+        }
+        socket.keepAlive(pool().config().connections().keepalive());
+        call.passage.sent(worker.nowNanos());
+        if (Http2Upstream.spokenOver(socket, pool())) {
+            if (pool().mayShare()) {
+                endpoint.shared(worker).sharesAgain();
+            }
+            goOverLone(socket, endpoint);
+        } else if (pool().upstreamProtocol() == UpstreamProtocol.H2) {
+            socket.close();
+            endpoint.unreachable(ConnectFailure.NOT_HTTP2.phrase(), worker.nowNanos());
+            onConnectFailed(endpoint, ConnectFailure.NOT_HTTP2);
+            return;
+        } else {
+            call.onFound(Http1Upstream.over(socket, endpoint, http));
+        }
+        call.sendRest();
+    }
+
+    /** At once, unless the endpoint's SETTINGS have to say first whether it takes a WebSocket. */
+    private void goOverLone(TcpSocket socket, Endpoint endpoint) {
+        if (!call.opensWebSocket()) {
+            sendOver(Http2Upstream.over(socket, endpoint, http, pool(), 1, null));
+            return;
+        }
+        greeting = Http2Upstream.over(socket, endpoint, http, pool(), 1, this);
+        call.arm(
+                Math.min(search.leftNanos(worker.nowNanos()), pool().timeouts().connect().toNanos()));
+    }
+
+    @Override
+    public void onGreeted() {
+        Http2Upstream greeted = requireNonNull(greeting);
+        if (!greeted.roomy()) {
+            failGreeting(ConnectFailure.NOT_HTTP2);
+            return;
+        }
+        greeting = null;
+        call.passage.sent(worker.nowNanos());
+        sendOver(greeted);
+        call.sendRest();
+    }
+
+    @Override
+    public void onGreetingFailed() {
+        failGreeting(ConnectFailure.NOT_HTTP2);
+    }
+
+    @Override
+    public void onGreetingLinkDown() {
+        Endpoint endpoint = requireNonNull(greeting).endpoint();
+        greeting = null;
+        connect(endpoint, worker.nowNanos(), true);
+    }
+
+    private void failGreeting(ConnectFailure failure) {
+        Endpoint endpoint = requireNonNull(greeting).endpoint();
+        greeting = null;
+        endpoint.connectFailures().increment();
+        if (!excuses(failure)) {
+            endpoint.unreachable(failure.phrase(), worker.nowNanos());
+        }
+        onConnectFailed(endpoint, failure);
+    }
+
+    @Override
+    public boolean excuses(ConnectFailure failure) {
+        return failure.mayBeOwnNetwork() && pool().cutOffSince(worker, call.arrivedNanos());
+    }
+
+    @Override
+    public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
+        connecting = null;
+        awaited = null;
+        search.onConnectFailed(endpoint, failure);
+    }
+}

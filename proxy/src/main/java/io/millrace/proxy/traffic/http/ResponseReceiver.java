@@ -1,0 +1,203 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.healthcheck.outlier.Answer;
+import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.Refusal;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the backend's response to a {@link BackendCall}: interim heads, a protocol switch, or the final head and the
+ * body, which go on to the {@link Responder}.
+ *
+ * <p>Threading: the worker of the client's connection.
+ */
+@NullMarked
+final class ResponseReceiver {
+
+    /** 1xx responses that one request may get; more are an attack or a loop. */
+    private static final int MAX_INTERIM_ANSWERS = 16;
+
+    private final BackendCall call;
+    private final Exchange exchange;
+    private final DownstreamStream downstream;
+    private final Request request;
+    private final ExchangeRecorder recorder;
+    private final Responder responder;
+
+    private int interimAnswers;
+
+    ResponseReceiver(
+            BackendCall call,
+            Exchange exchange,
+            DownstreamStream downstream,
+            Request request,
+            ExchangeRecorder recorder,
+            Responder responder) {
+        this.call = call;
+        this.exchange = exchange;
+        this.downstream = downstream;
+        this.request = request;
+        this.recorder = recorder;
+        this.responder = responder;
+    }
+
+    void begin() {
+        interimAnswers = 0;
+    }
+
+    /** Whether the backend has sent a 1xx response, which rules out a retry. */
+    boolean sawInterim() {
+        return interimAnswers > 0;
+    }
+
+    /**
+     * Whether {@code response} must wait for the rest of the request's body. A tunnel starts behind the whole body;
+     * and a step of a login must leave both connections usable for the next one.
+     */
+    boolean mustAwaitBody(ResponseHead response) {
+        if (downstream.requestComplete()) {
+            return false;
+        }
+        boolean loginContinues = response.challengesConnection() && response.reusable() && call.logsIn();
+        return response.status() == 101
+                ? call.upgradeRequested()
+                : loginContinues && !request.head().expectContinue();
+    }
+
+    /** An interim or final head; {@code rest} is what came behind it. Returns whether reading goes on here. */
+    boolean onResponseHead(ResponseHead response, BodyFraming framing, ByteBuf rest) {
+        exchange.moved();
+        if (response.status() == 101) {
+            return switchProtocols(response, rest);
+        }
+        if (response.status() < 200) {
+            return passInterim(response);
+        }
+        if (call.upgradeRequested() && response.status() < 300 && downstream.spoken() == AccessRecord.Spoken.HTTP_2) {
+            // The client would take this for an open tunnel (RFC 8441 section 5). The endpoint is not to blame.
+            call.passage.end();
+            call.fail(Failure.BAD_ANSWER);
+            return false;
+        }
+        noteAnswer(response);
+        if (call.repeats.tryRetry(response.status())) {
+            return false;
+        }
+        call.onAnswering();
+        if (!responder.sendHead(response, framing, bind(response))) {
+            exchange.complete(false, null, 0);
+            return false;
+        }
+        call.sender.sentBody.drop();
+        exchange.giveBackHead();
+        call.repeats.giveBack();
+        return true;
+    }
+
+    private void noteAnswer(ResponseHead response) {
+        int status = response.status();
+        long nowNanos = call.worker.nowNanos();
+        call.passage.answered(Answer.ofStatus(status), nowNanos);
+        if (EndpointErrors.isError(response, call.pool().keyRuleOrNull() == null)) {
+            call.passage.countError();
+        }
+        recorder.course().answered(status, call.passage.sentNanos(), nowNanos);
+        call.upstream().endpoint().answered(call.passage.sentNanos());
+    }
+
+    /** Ties the client's session to the endpoint. Returns the value of the affinity cookie to set, or null. */
+    private byte @Nullable [] bind(ResponseHead response) {
+        byte[] cookie = call.bond.answeredOrNull(
+                response, call.upstream().endpoint(), request.client().secure(), call.worker.nowNanos());
+        recorder.affinity(call.bond.outcomeOrNull());
+        return cookie;
+    }
+
+    private boolean passInterim(ResponseHead response) {
+        if (++interimAnswers > MAX_INTERIM_ANSWERS) {
+            call.fail(Failure.BAD_ANSWER);
+            return false;
+        }
+        if (request.head().minorVersion() > 0) {
+            downstream.answerInterim(response);
+        }
+        return true;
+    }
+
+    private boolean switchProtocols(ResponseHead response, ByteBuf rest) {
+        if (!call.upgradeRequested() || !response.hasUpgradeHeader() || !downstream.requestComplete()) {
+            call.fail(Failure.BAD_ANSWER);
+            return false;
+        }
+        recorder.upgraded();
+        noteAnswer(response);
+        responder.editUpgrade(response, bind(response));
+        UpstreamStream switched = call.takeUpstream();
+        exchange.release(true);
+        downstream.answerSwitched(
+                response,
+                switched.detach(),
+                switched.inputHasEnded(),
+                rest,
+                request.plan().forwarding().timeouts().tunnelIdleNanos(call.pool()));
+        return false;
+    }
+
+    /** The next {@code bytes} of the response's body in {@code source}, which remains the caller's. */
+    void onResponseData(ByteBuf source, int bytes) {
+        exchange.moved();
+        responder.data(source, bytes);
+    }
+
+    /** Lets the next {@code bytes} of the response's body come straight from {@code source}, where that is possible. */
+    void spliceResponse(TcpSocket source, long bytes) {
+        responder.splice(source, bytes);
+    }
+
+    /** Counts body bytes that the kernel has spliced. */
+    void onResponseSpliced(long bytes) {
+        exchange.moved();
+        recorder.sent(bytes);
+    }
+
+    /** Whether the client's side has no room for more of the response. */
+    boolean downstreamFull() {
+        return responder.full();
+    }
+
+    void onResponseReadComplete() {
+        responder.flush();
+    }
+
+    /** The response is complete. {@code reusable} says whether the backend keeps its connection. */
+    void onResponseEnd(byte @Nullable [] trailers, int trailersLength, boolean reusable) {
+        if (trailers != null && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
+            call.passage.countError();
+        }
+        // A private connection enters no pool, so neither its PROXY header nor a refused upgrade can affect another
+        // client.
+        boolean poolable = call.pool().sendProxy() == SendProxy.OFF && !call.upgradeRequested();
+        boolean reuse = reusable
+                && downstream.requestComplete()
+                && (poolable || call.upstream().ownershipOrNull() != null);
+        exchange.complete(reuse, trailers, trailersLength);
+    }
+
+    /** The backend's response broke a rule of the grammar. */
+    void onResponseRefused(Refusal refusal) {
+        recorder.badResponse(refusal, call.upstream());
+        call.fail(Failure.BAD_ANSWER);
+    }
+
+    /** A second response follows this one on a reused connection, so this one may belong to an earlier request. */
+    void onSurplus() {
+        call.fail(Failure.BAD_ANSWER);
+    }
+}
