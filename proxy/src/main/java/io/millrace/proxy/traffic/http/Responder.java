@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The path of every response to the client, whether a backend or Millrace made it: the plan's response filters, the
- * affinity cookie, and the body with its transform.
+ * affinity cookie, and the body with its transforms.
  *
  * <p>It never ends a response, because that may start the next request; its {@link Exchange} does so last.
  *
@@ -103,12 +103,17 @@ final class Responder implements BodyTransform.Output {
         if (request.plan().filtersResponses()) {
             Response response = http.response();
             response.begin(head, local, toHead, framing != BodyFraming.NONE);
-            request.plan().filter(request, response);
-            result = response.local();
-            transform = response.transform();
-            if (!response.hasBody()) {
-                closeTransform();
+            boolean bodyFollows = false;
+            try {
+                request.plan().filter(request, response);
+                bodyFollows = response.hasBody();
+            } finally {
+                transform = response.transform();
+                if (!bodyFollows) {
+                    closeTransform();
+                }
             }
+            result = response.local();
         }
         List<String> policyCookies = request.responseCookies();
         if (policyCookies != null) {

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Response {
 
+    private static final int MAX_TRANSFORMS = 8;
     private static final HeaderName CONTENT_LENGTH = HeaderName.of("Content-Length");
 
     private @Nullable ResponseHead head;
     private @Nullable LocalResponse local;
     private @Nullable BodyTransform transform;
+    private int transforms;
     private boolean toHead;
     private boolean hasBody;
 
@@ -26,6 +28,7 @@ public final class Response {
         this.toHead = toHead;
         this.hasBody = hasBody;
         transform = null;
+        transforms = 0;
     }
 
     public ResponseHead head() {
@@ -55,7 +58,7 @@ public final class Response {
         return hasBody;
     }
 
-    /** The declared length of the body, or -1. */
+    /** The declared length of the body before any transform, or -1. */
     public long contentLength() {
         return head().contentLength();
     }
@@ -86,19 +89,36 @@ public final class Response {
         }
     }
 
-    /** Sends {@code other}, whose body must be in memory, instead. Later filters see the new response. */
+    /**
+     * Sends {@code other}, whose body must be in memory, instead. Later filters see the new response. Earlier transforms
+     * are closed, since the headers that describe their output are gone.
+     */
     public void replace(LocalResponse other) {
+        BodyTransform dropped = transform;
+        if (dropped != null) {
+            transform = null;
+            transforms = 0;
+            dropped.close();
+        }
         other.writeTo(head());
         local = other;
         hasBody = head().framing(toHead) != BodyFraming.NONE;
     }
 
-    /** Passes the body through {@code with}, and removes Content-Length. At most one filter may do so. */
+    /**
+     * Passes the body through {@code with}, after the transforms that were added earlier, and removes Content-Length.
+     *
+     * <p>Ownership: takes {@code with}. Errors: {@link IllegalStateException} for more than {@value #MAX_TRANSFORMS}.
+     */
     public void transform(BodyTransform with) {
-        transform = with;
+        transform = transform == null ? with : new TransformChain(transform, with);
+        if (++transforms > MAX_TRANSFORMS) {
+            throw new IllegalStateException("body transforms: " + transforms + " (expected: <= " + MAX_TRANSFORMS + ")");
+        }
         removeHeader(CONTENT_LENGTH);
     }
 
+    /** All transforms as one, which the caller must close; null for none. */
     public @Nullable BodyTransform transform() {
         return transform;
     }
