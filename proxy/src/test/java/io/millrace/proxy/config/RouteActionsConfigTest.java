@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The keys of header edits, redirects, fixed responses, rewrites, splits and limits. */
-class RouteActionsConfigTest {
+/** The rules that hold for all actions and policies of a route. */
+public class RouteActionsConfigTest {
 
     private static String file(String routeKeys) {
         return "listeners:\n  - { name: w, bind: \":80\", protocol: http, routes: [\n      { " + routeKeys
@@ -19,44 +19,13 @@ class RouteActionsConfigTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             name: a                                                          | missing key "pool"
             pool: p, respond: {}                                             | respond beside pool
-            pool: p, request-headers: { set: { Content-Length: 1 } }         | framing or hop-by-hop header
-            pool: p, response-headers: { remove: [ connection ] }            | framing or hop-by-hop header
-            pool: p, request-headers: { add: { Host: a } }                   | cannot add or remove
-            pool: p, request-headers: { set: { "A b": c } }                  | not valid
-            pool: p, request-headers: { set: { A: "b\\r\\nC: d" } }          | not valid
-            pool: p, request-headers: { set: { A: b, a: c } }                | duplicate header
-            pool: p, request-headers: { set: { A: "%{clinet}" } }            | %{client}
-            pool: p, request-headers: { set: { A: "%{status}" } }            | known only in response-headers
-            pool: p, response-headers: { set: { A: "%{bytes_out}" } }        | known only in the access log
-            pool: p, request-headers: { remove: [ "*" ] }                    | not valid
-            pool: p, request-headers: { status: 200, remove: A }             | unknown key "status"
-            pool: p, response-headers: { status: 399-200, remove: A }        | not a status
-            pool: p, response-headers: [ { status: 200 }, { remove: A } ]    | status without edits
-            pool: p, response-headers: [ remove ]                            | wrong type
-            pool: p, response-headers: { sett: { A: b } }                    | did you mean "set"
-            redirect: { status: 301 }                                        | redirect to the same URL
-            redirect: { scheme: https, status: 304 }                         | not a redirect status
-            redirect: { location: /a, port: 1 }                              | port beside location
-            redirect: { host: "%{header.to}" }                               | no other variable
-            redirect: { location: "https://a.test%{header.to}" }             | no variable in the host
-            redirect: { location: "%{header.to}" }                           | no variable in the host
-            redirect: { location: "//%{path}" }                              | no variable in the host
-            redirect: { prefix: / }, rewrite: { host: a }                    | rewrite has no effect on redirect
-            respond: { status: 204, body: a }                                | body with status 204
-            respond: { status: 101 }                                         | out of range
-            pool: p, rewrite: {}                                             | nothing to rewrite
-            pool: p, rewrite: { prefix: /a/.. }                              | dot segment
-            pool: p, rewrite: { regex: a }                                   | missing key "to"
-            pool: p, rewrite: { regex: "(a)", to: /$2 }                      | unknown group
-            pool: p, rewrite: { regex: "(?=a)", to: / }                      | RE2 syntax
-            pool: p, match: { path-regex: a }, rewrite: { prefix: / }        | matches no prefix
-            split: [ { pool: p, weight: 0 } ]                                | all weights are 0
-            split: [ { pool: p }, { pool: p } ]                              | duplicate pool
-            split: [ { pool: q } ]                                           | unknown pool
-            pool: p, max-body: 0                                             | off or a size
-            pool: p, retries: { statuses: [ 200 ] }                          | out of range
             """)
     void reportsAMistakeOnceWithItsPosition(String routeKeys, String message) {
+        assertMistake(routeKeys, message);
+    }
+
+    /** Asserts that a route with these keys has one problem. */
+    public static void assertMistake(String routeKeys, String message) {
         assertThat(ConfigReaderTest.invalid(file(routeKeys)))
                 .singleElement()
                 .asString()
