@@ -570,6 +570,8 @@ class LauncherIT {
     }
 
     private void maven(String steps) throws IOException {
+        Path build = Files.createDirectories(tree.resolve("packaging")).resolve("build-checkout");
+        Files.copy(Path.of("..", "packaging", "build-checkout"), build);
         Path bin = Files.createDirectories(folder.resolve("maven"));
         script(
                 bin.resolve("mvn"),
