@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
 import io.millrace.proxy.control.report.Words;
@@ -98,7 +99,7 @@ final class Tables {
     static String tiers(PoolReport pool) {
         List<String> shares = new ArrayList<>();
         pool.tiers()
-                .forEach(tier -> shares.add(Words.percent(tier.share())));
+                .forEach(tier -> shares.add(Percent.coarse(tier.share())));
         return String.join(" | ", shares);
     }
 
@@ -114,7 +115,7 @@ final class Tables {
                     endpoint.name(),
                     endpoint.zone(),
                     endpoint.weight(),
-                    Words.percent(endpoint.share()),
+                    Percent.coarse(endpoint.share()),
                     endpoint.inFlight(),
                     endpoint.exchanges(),
                     endpoint.failures(),

@@ -1,5 +1,7 @@
 package io.millrace.proxy.cli;
 
+import java.util.stream.IntStream;
+import io.millrace.proxy.control.report.Columns;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,7 +12,6 @@ import java.util.stream.Stream;
 final class TextTable {
 
     private static final Pattern NUMBER = Pattern.compile("-|[0-9.]+( ?[%A-Za-z]{1,3})?");
-    private static final String GAP = "  ";
 
     private final List<String> titles;
     private final List<Row> rows = new ArrayList<>();
@@ -36,30 +37,17 @@ final class TextTable {
     }
 
     List<Line> lines() {
-        int[] widths = new int[titles.size()];
-        for (int i = 0; i < widths.length; i++) {
-            int column = i;
-            int widest = rows.stream()
-                    .mapToInt(row -> row.cells().get(column).length())
-                    .max()
-                    .orElse(0);
-            boolean numbers = rows.stream()
-                    .allMatch(row -> NUMBER.matcher(row.cells().get(column)).matches());
-            widths[i] = Math.max(widest, titles.get(i).length()) * (numbers ? 1 : -1);
-        }
-        List<Line> lines = new ArrayList<>();
-        lines.add(Line.plain(line(titles, widths)));
-        rows.forEach(row -> lines.add(new Line(row.tone(), line(row.cells(), widths))));
-        return lines;
+        List<Row> all = new ArrayList<>(rows);
+        all.add(0, new Row(Tone.PLAIN, titles));
+        List<Boolean> numeric =
+                IntStream.range(0, titles.size()).mapToObj(this::isNumeric).toList();
+        List<String> texts = Columns.align(all.stream().map(Row::cells).toList(), "", numeric::get);
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> new Line(all.get(i).tone(), texts.get(i)))
+                .toList();
     }
 
-    /** @param widths above zero for cells that stand to the right */
-    private static String line(List<String> cells, int[] widths) {
-        StringBuilder line = new StringBuilder();
-        for (int i = 0; i < widths.length; i++) {
-            String space = " ".repeat(Math.abs(widths[i]) - cells.get(i).length());
-            line.append(i == 0 ? "" : GAP).append(widths[i] > 0 ? space + cells.get(i) : cells.get(i) + space);
-        }
-        return line.toString().stripTrailing();
+    private boolean isNumeric(int column) {
+        return rows.stream().allMatch(row -> NUMBER.matcher(row.cells().get(column)).matches());
     }
 }

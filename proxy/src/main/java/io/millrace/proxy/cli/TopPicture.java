@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.NodeReport;
@@ -99,7 +100,7 @@ final class TopPicture {
                     rate(failed(member)),
                     Words.p99(endpoint.latency()),
                     endpoint.inFlight(),
-                    Words.percent(endpoint.share()),
+                    Percent.coarse(endpoint.share()),
                     condition.words());
         }
         return table.worstFirst().lines();

@@ -1,5 +1,11 @@
 package io.millrace.proxy.config;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +23,28 @@ public final class ConfigSchema {
     public static String json() {
         Map<String, Object> schema = ConfigSpec.ROOT.schema();
         schema.put("patternProperties", Map.of("^" + Section.EXTENSION_PREFIX, true));
-        return JsonText.of(schema);
+        return Printer.print(schema);
+    }
+
+    /** A class of its own, so that a node that starts does not load Jackson. */
+    private static final class Printer {
+        static String print(Object schema) {
+            Separators separators = Separators.createDefaultInstance()
+                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withObjectEmptySeparator("")
+                    .withArrayEmptySeparator("");
+            DefaultPrettyPrinter layout =
+                    new DefaultPrettyPrinter(separators).withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+            try {
+                return new ObjectMapper()
+                                .writer(layout)
+                                .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                                .writeValueAsString(schema)
+                        + "\n";
+            } catch (JsonProcessingException bug) {
+                throw new IllegalStateException("the schema cannot be written", bug);
+            }
+        }
     }
 
     /** The schema of a key's value with its explanation and default. */

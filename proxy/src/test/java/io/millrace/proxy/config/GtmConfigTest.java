@@ -3,6 +3,7 @@ package io.millrace.proxy.config;
 import static io.millrace.proxy.config.ConfigReaderTest.invalid;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
@@ -97,7 +98,7 @@ final class GtmConfigTest {
                 .doesNotContain("hunter2");
         assertThat(JsonSchemaFactory.getInstance(VersionFlag.V202012)
                         .getSchema(ConfigSchema.json())
-                        .validate(JsonText.of(shown), InputFormat.JSON))
+                        .validate(new ObjectMapper().valueToTree(shown).toString(), InputFormat.JSON))
                 .isEmpty();
     }
 

@@ -67,6 +67,6 @@ public record Condition(@Nullable Severity severity, String words) {
         }
         return new Condition(
                 Severity.WARNING,
-                Words.percent(share) + " on backups" + (pool.mayFailBack() ? ", may fail back" : ""));
+                Percent.coarse(share) + " on backups" + (pool.mayFailBack() ? ", may fail back" : ""));
     }
 }

@@ -102,7 +102,7 @@ final class CoreProblems {
         }
         Double failed = pool.failedPercent();
         if (failed != null && failed >= MANY_FAILED_PERCENT) {
-            found.add(inPool(pool, "failures", Severity.CRITICAL, Words.percent(failed) + " of the requests fail"));
+            found.add(inPool(pool, "failures", Severity.CRITICAL, Percent.coarse(failed) + " of the requests fail"));
         }
     }
 

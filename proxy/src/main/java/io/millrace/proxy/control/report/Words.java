@@ -14,10 +14,6 @@ public final class Words {
 
     private Words() {}
 
-    public static String percent(double percent) {
-        return String.format(Locale.ROOT, percent > 0 && percent < 1 ? "%.1f %%" : "%.0f %%", percent);
-    }
-
     public static String millis(double millis) {
         return String.format(Locale.ROOT, millis < 10 ? "%.1f ms" : "%.0f ms", millis);
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.capacity.CapacityCheck.SingleLoss;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
@@ -40,7 +41,7 @@ public final class CapacityText {
     }
 
     private static List<String> present(String name, Destination destination) {
-        return join(List.of(name, PredictionText.percent(destination.shareNow())), destination);
+        return join(List.of(name, Percent.compact(destination.shareNow())), destination);
     }
 
     private static void addLoss(SingleLoss loss, List<List<String>> rows) {

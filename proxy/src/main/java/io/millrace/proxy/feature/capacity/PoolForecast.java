@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.pool.MemberPlan;
@@ -206,7 +207,7 @@ final class PoolForecast {
             outcome.unserved(
                     "pool " + name,
                     "would be below its panic threshold and send %s of its traffic to failed endpoints"
-                            .formatted(PredictionText.percent(1 - working)));
+                            .formatted(Percent.compact(1 - working)));
         }
         return true;
     }

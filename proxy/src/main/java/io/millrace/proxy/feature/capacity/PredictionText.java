@@ -1,12 +1,13 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.control.report.Columns;
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.AnswerShare;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.PolicyShift;
 import io.millrace.proxy.feature.capacity.Prediction.PoolShift;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -81,8 +82,8 @@ public final class PredictionText {
         for (AnswerShare pool : policy.addressPools()) {
             rows.add(List.of(
                     pool.name() + (pool.lost() ? " (lost)" : ""),
-                    percent(pool.shareNow()),
-                    percent(pool.shareAfter())));
+                    Percent.compact(pool.shareNow()),
+                    Percent.compact(pool.shareAfter())));
         }
         addTable(rows, lines);
     }
@@ -94,8 +95,8 @@ public final class PredictionText {
     private static List<String> row(String indent, Destination destination) {
         List<String> cells = new ArrayList<>(List.of(
                 indent + destination.name() + (destination.lost() ? " (lost)" : ""),
-                percent(destination.shareNow()),
-                percent(destination.shareAfter()),
+                Percent.compact(destination.shareNow()),
+                Percent.compact(destination.shareAfter()),
                 growth(destination)));
         cells.addAll(loadCells(destination));
         return cells;
@@ -112,7 +113,7 @@ public final class PredictionText {
                 used == null
                         ? firstMeasure(destination.capacity())
                         : used.measure().format(used.capacity()),
-                ratio == null ? "-" : percent(ratio));
+                ratio == null ? "-" : Percent.compact(ratio));
     }
 
     private static String firstMeasure(@Nullable Workload workload) {
@@ -133,27 +134,9 @@ public final class PredictionText {
         return destination.growth() == null ? "from idle" : String.format(Locale.ROOT, "x%.2f", destination.growth());
     }
 
-    /** For example "33.3%" or "100%". */
-    static String percent(double ratio) {
-        return String.format(Locale.ROOT, "%.1f%%", 100 * ratio).replace(".0%", "%");
-    }
-
     /** The first row holds the titles. An empty line follows the table. */
     static void addTable(List<List<String>> rows, List<String> lines) {
-        int[] widths = new int[rows.get(0).size()];
-        for (List<String> row : rows) {
-            Arrays.setAll(
-                    widths, i -> Math.max(widths[i], i < row.size() ? row.get(i).length() : 0));
-        }
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < row.size(); i++) {
-                line.append("  ")
-                        .append(row.get(i))
-                        .append(" ".repeat(widths[i] - row.get(i).length()));
-            }
-            lines.add(line.toString().stripTrailing());
-        }
+        lines.addAll(Columns.align(rows, "  ", column -> false));
         lines.add("");
     }
 }

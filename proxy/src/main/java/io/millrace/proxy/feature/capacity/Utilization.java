@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.config.Workload.Measure;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
@@ -51,7 +52,7 @@ record Utilization(Measure measure, double load, double capacity) {
                         subject,
                         after.measure.format(after.load),
                         after.measure.format(after.capacity),
-                        PredictionText.percent(after.ratio()),
+                        Percent.compact(after.ratio()),
                         after.load > now * FULL ? ", up from " + after.measure.format(now) : "");
         return new Shortfall(Shortfall.Kind.OVERLOADED, subject, message, after.ratio());
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.report.Percent;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult;
 import io.millrace.proxy.feature.drill.report.DrillReport.RequestCounts;
@@ -53,7 +54,7 @@ public record DrillProgress(
         List<String> parts = new ArrayList<>();
         parts.add(Units.number(rate) + " requests/s");
         if (moved != null) {
-            parts.add(Units.percent(moved) + " moved");
+            parts.add(Percent.fine(moved) + " moved");
         }
         parts.add(counts.failed() + " failed");
         parts.add(counts.retried() + " retried");

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
@@ -160,7 +161,7 @@ public final class DrillReports implements DrillListener {
         if (report.complete() && (before == null || !before.complete())) {
             Objects.requireNonNull(verdicts.get(report.verdict())).increment();
             LOG.info(
-                    "drill {} ({}) {}: {}", report.name(), report.id(), Units.word(report.verdict()), report.summary());
+                    "drill {} ({}) {}: {}", report.name(), report.id(), Words.word(report.verdict()), report.summary());
         }
         boolean due = before == null
                 || before.verdict() != report.verdict()

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.config.DrillPlan;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,10 +42,10 @@ final class ErrorWindow {
         }
         return "error rate %s (%d of %d requests within %s) passed the limit of %s"
                 .formatted(
-                        Units.percent((double) failures / (double) total),
+                        Percent.fine((double) failures / (double) total),
                         failures,
                         total,
                         Units.time(windowMillis),
-                        Units.percent(rule.errorRate()));
+                        Percent.fine(rule.errorRate()));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.report.DrillReport.Chart;
 import io.millrace.proxy.feature.drill.report.ReportSections.Fact;
 import io.millrace.proxy.feature.drill.report.ReportSections.Table;
@@ -42,7 +43,7 @@ public final class ReportPage {
 
     private String render(DrillReport report) {
         ReportSections sections = new ReportSections(report);
-        String verdict = Units.word(report.verdict());
+        String verdict = Words.word(report.verdict());
         page.add("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
                 .add("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">")
                 .add("<title>Drill %s: %s</title>", report.name(), verdict)

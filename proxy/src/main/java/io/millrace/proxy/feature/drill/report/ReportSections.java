@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.config.Workload.Measure;
@@ -37,7 +39,7 @@ final class ReportSections {
 
     /** What was done, by whom, and how it ended. */
     List<Fact> about() {
-        String how = "depth " + Units.word(report.depth()) + (report.hold() ? ", hold" : "")
+        String how = "depth " + Words.word(report.depth()) + (report.hold() ? ", hold" : "")
                 + (report.forced() ? ", forced" : "");
         List<Fact> facts = new ArrayList<>();
         facts.add(new Fact("Targets", String.join(", ", report.targets()), how));
@@ -50,7 +52,7 @@ final class ReportSections {
         facts.add(
                 end == null
                         ? new Fact("Measured", "for " + duration + " so far", "")
-                        : new Fact("Ended", "after " + duration + ": " + end.detail(), Units.word(end.reason())));
+                        : new Fact("Ended", "after " + duration + ": " + end.detail(), Words.word(end.reason())));
         facts.add(new Fact("Report", report.id(), ""));
         return facts;
     }
@@ -104,7 +106,7 @@ final class ReportSections {
 
     private String share(long count) {
         long total = report.requests().total();
-        return count == 0 || total == 0 ? "" : Units.percent((double) count / (double) total);
+        return count == 0 || total == 0 ? "" : Percent.fine((double) count / (double) total);
     }
 
     Table expectations() {
@@ -112,7 +114,7 @@ final class ReportSections {
                 "Expectations",
                 List.of("Expectation", "Expected", "Measured", "Verdict"),
                 report.expectations().stream()
-                        .map(each -> List.of(each.name(), each.expected(), each.measured(), Units.word(each.verdict())))
+                        .map(each -> List.of(each.name(), each.expected(), each.measured(), Words.word(each.verdict())))
                         .toList(),
                 0,
                 0);
@@ -141,7 +143,7 @@ final class ReportSections {
                     amount(zone.peak(), measure),
                     amount(zone.predicted(), measure),
                     amount(zone.capacity(), measure),
-                    first ? Units.percent(zone.share()) : "",
+                    first ? Percent.fine(zone.share()) : "",
                     first ? percent(zone.predictedShare()) : "");
         });
     }
@@ -194,7 +196,7 @@ final class ReportSections {
     }
 
     private static String percent(@Nullable Double share) {
-        return share == null ? NONE : Units.percent(share);
+        return share == null ? NONE : Percent.fine(share);
     }
 
     private static String amount(@Nullable Workload load, Measure measure) {
@@ -228,7 +230,7 @@ final class ReportSections {
                                 node.name(),
                                 count(node.requests()),
                                 count(node.failed()),
-                                Units.word(node.state()) + (node.detail().isEmpty() ? "" : ": " + node.detail())))
+                                Words.word(node.state()) + (node.detail().isEmpty() ? "" : ": " + node.detail())))
                         .toList(),
                 1,
                 3);

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.report.Columns;
 import io.millrace.proxy.feature.drill.report.ReportSections.Fact;
 import io.millrace.proxy.feature.drill.report.ReportSections.Table;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntPredicate;
@@ -58,21 +58,7 @@ public final class ReportText {
     }
 
     private void columns(List<List<String>> rows, String indent, IntPredicate alignRight) {
-        int[] widths = new int[rows.get(0).size()];
-        for (List<String> row : rows) {
-            Arrays.setAll(
-                    widths, column -> Math.max(widths[column], row.get(column).length()));
-        }
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder(indent);
-            for (int column = 0; column < widths.length; column++) {
-                String cell = row.get(column);
-                String padding = " ".repeat(widths[column] - cell.length());
-                line.append(alignRight.test(column) ? padding + cell : cell + padding)
-                        .append("  ");
-            }
-            line(line.toString());
-        }
+        Columns.align(rows, indent, alignRight).forEach(this::line);
     }
 
     private void line(String text) {

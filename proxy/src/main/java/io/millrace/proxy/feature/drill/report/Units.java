@@ -23,10 +23,6 @@ final class Units {
                 : seconds / 3_600 + " h" + (seconds % 3_600 < 60 ? "" : " " + seconds % 3_600 / 60 + " min");
     }
 
-    static String percent(double share) {
-        return decimal(100 * share, share < 0.01 ? 2 : 1) + " %";
-    }
-
     static String number(double value) {
         return value < 100 ? decimal(value, 1) : String.format(Locale.ROOT, "%,.0f", value);
     }
@@ -41,9 +37,5 @@ final class Units {
 
     static String decimal(double value, int digits) {
         return BigDecimal.valueOf(rounded(value, digits)).stripTrailingZeros().toPlainString();
-    }
-
-    static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }
