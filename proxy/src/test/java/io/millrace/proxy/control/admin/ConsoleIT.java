@@ -201,6 +201,21 @@ class ConsoleIT {
     }
 
     @Test
+    void aLongListOfProblemsUnfolds() throws IOException {
+        for (RecordingBackend each : List.of(one, two, backup)) {
+            node.change("/pools/shop/endpoints/" + each.address(), "{\"state\": \"draining\"}");
+        }
+        for (String zone : List.of("/zones/zone-a", "/zones/zone-b", "/pools/shop/zones/zone-a")) {
+            node.change(zone, "{\"state\": \"maintenance\"}");
+        }
+        browser.await("!document.querySelector('#now > button').hidden");
+        String shown = "document.querySelector('#findings').children.length";
+        assertThat(browser.run("return " + shown).asInt()).isEqualTo(6);
+        browser.run("document.querySelector('#now > button').click()");
+        assertThat(browser.run("return " + shown).asInt()).isGreaterThan(6);
+    }
+
+    @Test
     void tellsWhichEndpointAClientIsBoundToAndHowTheClusterIs() throws Exception {
         browser.runFirst("""
                 const asked = window.fetch;
