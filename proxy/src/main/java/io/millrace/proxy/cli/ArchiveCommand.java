@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.client.CommandFailure;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;

@@ -1,15 +1,19 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.gtm.model.TrafficConfig;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.control.admin.Admin;
-import io.millrace.proxy.net.egress.PortBudget;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.client.ConfigArgument;
+import io.millrace.proxy.control.client.ConfigFile;
+import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.net.tls.Loading;
 import io.millrace.proxy.node.CookieSecrets;
 import io.millrace.proxy.node.TlsSetup;
+import io.millrace.proxy.node.admin.Admin;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,14 +44,12 @@ final class CheckCommand implements Callable<Integer> {
         Loading files = TlsSetup.check(config);
         CookieSecrets.load(config, files);
         Admin.check(config, files);
-        if (config.gtm() != null) {
-            GeoipCheck.check(config.gtm(), files);
-        }
+        Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files));
         if (!files.problems().isEmpty()) {
             ConfigFile.print(files.problems(), spec.commandLine().getErr());
             return ExitCode.MISUSED;
         }
-        Stream.concat(files.warnings().stream(), PortBudget.warnings(config).stream())
+        files.warnings()
                 .forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
         spec.commandLine().getOut().println(argument.file() + ": fine, " + summary(config));
         return explain.isRequested() ? explain(config) : ExitCode.FINE;
@@ -73,11 +75,7 @@ final class CheckCommand implements Callable<Integer> {
                 .sum();
         return "listeners " + config.listeners().size() + ", pools "
                 + config.pools().size() + ", endpoints " + endpoints
-                + (config.gtm() == null ? "" : summary(config.gtm().traffic()));
-    }
-
-    private static String summary(TrafficConfig traffic) {
-        return ", DNS services " + traffic.services().size() + ", address pools "
-                + traffic.pools().size();
+                + Extensions.of(Feature.class).stream()
+.flatMap(feature -> feature.summary(config).stream()).map(count -> ", " + count).collect(Collectors.joining());
     }
 }

@@ -1,5 +1,12 @@
 package io.millrace.proxy.cli;
 
+import java.util.List;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.FatalError;
+import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
@@ -19,27 +26,27 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "A load balancer for HTTP, TCP, TLS and UDP.",
         mixinStandardHelpOptions = true,
         versionProvider = Commands.BuiltVersions.class,
-        synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
-            DemoCommand.class,
-            ProxyCommand.class,
-            RunCommand.class,
-            CheckCommand.class,
-            CtlCommand.class,
-            TopCommand.class,
-            DrillCommand.class,
-            HaCommand.class,
-            SchemaCommand.class,
-            ArchiveCommand.class,
-            VersionCommand.class
-        })
+        synopsisSubcommandLabel = "COMMAND")
 final class Commands implements Runnable {
     @Spec
     private CommandSpec spec;
 
+    /** All commands, with those of the features. */
+    static CommandLine commandLine() {
+        List<Feature> features = Extensions.of(Feature.class);
+        CommandLine ctl = new CommandLine(new CtlCommand());
+        features.forEach(feature -> feature.ctlCommands().forEach(ctl::addSubcommand));
+        CommandLine root = new CommandLine(new Commands());
+        List.of(new DemoCommand(), new ProxyCommand(), new RunCommand(), new CheckCommand(), ctl, new TopCommand())
+                .forEach(root::addSubcommand);
+        features.forEach(feature -> feature.commands().forEach(root::addSubcommand));
+        List.of(new SchemaCommand(), new ArchiveCommand(), new VersionCommand()).forEach(root::addSubcommand);
+        return root;
+    }
+
     /** The exit code of a command line whose output goes to {@code out} and {@code err}. */
     static int execute(PrintWriter out, PrintWriter err, String... args) {
-        return new CommandLine(new Commands())
+        return commandLine()
                 .setOut(out)
                 .setErr(err)
                 .setExpandAtFiles(false)

@@ -1,37 +1,50 @@
 package io.millrace.proxy.cli;
 
+import java.util.LinkedHashMap;
+import io.millrace.proxy.control.client.Drainable;
+import io.millrace.proxy.control.client.Ctl;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.cli.Tables.Member;
+import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcome;
+import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcomes;
+import io.millrace.proxy.control.admin.LogLevelRoutes.LogLevelReport;
+import io.millrace.proxy.node.admin.Service.ClientSession;
+import io.millrace.proxy.node.admin.Service.Connections;
+import io.millrace.proxy.node.admin.Service.Events;
+import io.millrace.proxy.node.admin.Service.Pools;
+import io.millrace.proxy.node.admin.Service.Sessions;
+import io.millrace.proxy.node.admin.Service.ZoneInPools;
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.AdminClient.Answer;
+import io.millrace.proxy.control.client.AdminOptions;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.DeliveryLines;
+import io.millrace.proxy.control.client.EventStream;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.Harmless;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.ReportReader;
+import io.millrace.proxy.control.client.ScopeOption;
+import io.millrace.proxy.control.client.Screen;
+import io.millrace.proxy.control.client.Tone;
+import io.millrace.proxy.control.report.ChangeReport;
+import io.millrace.proxy.control.report.ClusterReport;
+import io.millrace.proxy.control.report.ConfigReport;
 import io.millrace.proxy.control.report.EndpointReport;
-import io.millrace.proxy.feature.capacity.CapacityCheck;
-import io.millrace.proxy.control.report.ExplainReport;
-import io.millrace.proxy.node.ReloadResult;
+import io.millrace.proxy.control.report.EventReport;
+import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.ReloadReport;
 import io.millrace.proxy.control.report.StatusReport;
-import java.util.function.Function;
-import io.millrace.proxy.control.report.ConfigReport;
 import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.control.report.ChangeReport;
-import java.util.Objects;
-import io.millrace.proxy.control.report.EventReport;
-import io.millrace.proxy.control.report.ClusterReport;
-import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.control.admin.LinkRoutes.ChangedLink;
-import io.millrace.proxy.control.admin.LinkRoutes.LinkList;
-import io.millrace.proxy.control.admin.LogLevelRoutes.LogLevelReport;
-import io.millrace.proxy.control.admin.AlarmTests.AlarmOutcome;
-import io.millrace.proxy.control.admin.AlarmTests.AlarmOutcomes;
-import io.millrace.proxy.control.admin.Service.ClientSession;
-import io.millrace.proxy.control.admin.Service.Sessions;
-import io.millrace.proxy.control.admin.Service.Connections;
-import io.millrace.proxy.control.admin.Service.Events;
-import io.millrace.proxy.control.admin.Service.ZoneInPools;
-import io.millrace.proxy.control.admin.Service.Pools;
-import io.millrace.proxy.cli.AdminClient.Answer;
-import io.millrace.proxy.cli.Tables.Member;
+import io.millrace.proxy.control.report.ReloadResult;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,26 +60,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = GtmCommand.class,
         footer = "TARGET is POOL/ENDPOINT, POOL/ZONE, ZONE for that zone in all pools, or LINK (also link:LINK).")
-final class CtlCommand {
+final class CtlCommand extends Ctl {
 
     private static final int PROBLEMS = 20;
-
-    @Mixin
-    private AdminOptions admin;
-
-    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the API's JSON response.")
-    private boolean json;
-
-    @Spec
-    private CommandSpec spec;
-
-    /** Why something is done. */
-    static final class Reason {
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the log and in events.")
-        private String text;
-    }
 
     /** What is steered, why and for how long. */
     static final class Order {
@@ -88,25 +85,23 @@ final class CtlCommand {
 
     @Command(description = "Show node status and current problems.")
     void status() throws CommandFailure {
-        Answer answer = admin.client().get("/status");
-        show(answer, json ? List.of() : overview(AdminClient.status(answer)));
+        Answer answer = client().get("/status");
+        show(answer, json ? List.of() : overview(NodeStatus.of(answer)));
     }
 
-    private static List<Line> overview(StatusReport status) {
+    private static List<Line> overview(NodeStatus all) {
+        StatusReport status = all.core();
         List<Line> lines = new ArrayList<>();
         lines.add(TopPicture.title(status));
         lines.addAll(Tables.problems(status.problems(), PROBLEMS));
-        if (status.gtm() != null) {
-            lines.add(Line.plain(""));
-            lines.add(GtmTables.summary(status.gtm()));
-            if (status.listeners().isEmpty() && status.pools().isEmpty()) {
-                return lines;
-            }
+        lines.addAll(all.summaries());
+        if (!all.summaries().isEmpty() && status.listeners().isEmpty() && status.pools().isEmpty()) {
+            return lines;
         }
         lines.add(Line.plain(""));
         lines.addAll(Tables.pools(status.pools()));
+        lines.addAll(all.tables());
         lines.add(Line.plain(""));
-        lines.addAll(LinkTables.overview(status.links()));
         lines.addAll(Tables.listeners(status.listeners()));
         if (!status.bandwidthGroups().isEmpty()) {
             lines.add(Line.plain(""));
@@ -117,18 +112,13 @@ final class CtlCommand {
 
     @Command(description = "List the pools.")
     void pools() throws CommandFailure {
-        show(admin.client().get("/pools"), Pools.class, answer -> Tables.pools(answer.pools()));
-    }
-
-    @Command(description = "List the links to backends, with their health and load.")
-    void links() throws CommandFailure {
-        show(admin.client().get("/links"), LinkList.class, answer -> LinkTables.links(answer.links()));
+        show(client().get("/pools"), Pools.class, answer -> Tables.pools(answer.pools()));
     }
 
     @Command(description = "List the endpoints of all pools, or of one pool.")
     void endpoints(@Parameters(arity = "0..1", paramLabel = "POOL", description = "Pool name.") String pool)
             throws CommandFailure {
-        AdminClient client = admin.client();
+        AdminClient client = client();
         if (pool == null) {
             show(client.get("/pools"), Pools.class, answer -> Tables.endpoints(Member.of(answer.pools())));
         } else {
@@ -159,7 +149,7 @@ final class CtlCommand {
     @Command(description = "List recent events and their causes, oldest first.")
     void events(@Option(names = "--follow", description = "Keep printing new events as they happen.") boolean follow)
             throws CommandFailure {
-        AdminClient client = admin.client();
+        AdminClient client = client();
         if (follow) {
             follow(client);
         } else {
@@ -212,10 +202,10 @@ final class CtlCommand {
     }
 
     private void steer(Order order, String what, Object value) throws CommandFailure {
-        AdminClient client = admin.client();
+        AdminClient client = client();
         Target target = target(order.target, client);
-        if (target.kind() == Target.Kind.LINK && !value.equals("draining") && !value.equals("ready")) {
-            throw CommandFailure.misused(order.target + " is a link (expected: drain, ready or restore)");
+        if (target.other() != null && !value.equals("draining") && !value.equals("ready")) {
+            throw CommandFailure.misused(order.target + " is a " + target.other().word() + " (expected: drain, ready or restore)");
         }
         Map<String, Object> body = order.scope.addTo(because(order.reason));
         body.put(what, value);
@@ -226,23 +216,21 @@ final class CtlCommand {
     }
 
     private static Target target(String words, AdminClient client) throws CommandFailure {
-        StatusReport status = client.get("/status").as(StatusReport.class);
-        return Target.of(words, status.pools(), LinkTables.names(status.links()));
-    }
-
-    static Map<String, Object> because(Reason reason) {
-        Map<String, Object> body = new HashMap<>();
-        if (reason.text != null) {
-            body.put("reason", reason.text);
+        Answer status = client.get("/status");
+        Map<Drainable, List<String>> others = new LinkedHashMap<>();
+        for (Feature feature : Extensions.of(Feature.class)) {
+            for (Drainable kind : feature.drainables()) {
+                others.put(kind, kind.names(status));
+            }
         }
-        return body;
+        return Target.of(words, status.as(StatusReport.class).pools(), others);
     }
 
     /** The endpoints that an order was about: one, those of a zone, or of a zone in all pools. */
     private void showSteered(Target target, Answer answer) throws CommandFailure {
         String pool = target.pool();
-        if (target.kind() == Target.Kind.LINK) {
-            show(answer, ChangedLink.class, LinkTables::changed);
+        if (target.other() != null) {
+            target.other().show(this, answer);
         } else if (target.kind() == Target.Kind.ENDPOINT) {
             show(answer, EndpointReport.class, endpoint -> Tables.endpoints(List.of(new Member(pool, endpoint))));
         } else if (!pool.isEmpty()) {
@@ -261,7 +249,7 @@ final class CtlCommand {
             @Mixin Reason reason,
             @Mixin ScopeOption scope)
             throws CommandFailure {
-        AdminClient client = admin.client();
+        AdminClient client = client();
         Target target = target(words, client);
         Map<String, Object> body = scope.addTo(because(reason));
         if (target.kind() != Target.Kind.ENDPOINT) {
@@ -278,47 +266,16 @@ final class CtlCommand {
             @Mixin Reason reason,
             @Mixin ScopeOption scope)
             throws CommandFailure {
-        AdminClient client = admin.client();
+        AdminClient client = client();
         show(
                 client.post(pathOf(pool, client) + "/failback", scope.addTo(because(reason))),
                 PoolReport.class,
                 answer -> Tables.pools(List.of(answer)));
     }
 
-    @Command(description = "Show the traffic manager's answer to a DNS query, and why.")
-    void explain(
-            @Parameters(paramLabel = "NAME", description = "The name that is queried.") String name,
-            @Option(
-                            names = "--from",
-                            paramLabel = "ADDRESS",
-                            defaultValue = "127.0.0.1",
-                            description = "The client's IP address or subnet (default: 127.0.0.1).")
-                    String from,
-            @Option(
-                            names = "--type",
-                            paramLabel = "TYPE",
-                            defaultValue = "A",
-                            description = "A (the default), AAAA or CNAME.")
-                    String type)
-            throws CommandFailure {
-        String query = "?name=" + AdminClient.encoded(name) + "&from=" + AdminClient.encoded(from) + "&type="
-                + AdminClient.encoded(type);
-        show(admin.client().get("/gtm/explain" + query), ExplainReport.class, GtmTables::explanation);
-    }
-
-    @Command(description = "Show whether the rest would carry the peak demand after any one loss.")
-    void capacity(
-            @Option(names = "--reset", description = "First forget the peak demand, on all nodes of a cluster.")
-                    boolean reset,
-            @Mixin Reason reason)
-            throws CommandFailure {
-        AdminClient client = admin.client();
-        show(reset ? client.post("/capacity/reset", because(reason)) : client.get("/capacity"), CapacityCheck.class, CapacityLines::of);
-    }
-
     @Command(description = "Reload the configuration file.")
     int reload(@Mixin Reason reason) throws CommandFailure {
-        Answer answer = admin.client().post("/reload", because(reason));
+        Answer answer = client().post("/reload", because(reason));
         show(answer, ReloadReport.class, CtlCommand::outcome);
         return answer.status() == 200 ? ExitCode.FINE : ExitCode.FAILED;
     }
@@ -337,7 +294,7 @@ final class CtlCommand {
     int testAlarm(
             @Parameters(arity = "0..1", paramLabel = "ALARM", description = "Alarm name (default: all).") String alarm)
             throws CommandFailure {
-        Answer answer = admin.client().post("/alarms/test", alarm == null ? Map.of() : Map.of("alarm", alarm));
+        Answer answer = client().post("/alarms/test", alarm == null ? Map.of() : Map.of("alarm", alarm));
         if (answer.as(AlarmOutcomes.class).alarms().isEmpty()) {
             throw CommandFailure.failed("no alarms are configured (expected: an `alarms` section)");
         }
@@ -374,7 +331,7 @@ final class CtlCommand {
                             description = "Client's session key, such as 192.0.2.7.")
                     String client)
             throws CommandFailure {
-        AdminClient node = admin.client();
+        AdminClient node = client();
         if (pool == null) {
             show(node.get("/sessions"), Sessions.class, answer -> Tables.sessions(answer.tables()));
         } else if (client == null) {
@@ -389,12 +346,12 @@ final class CtlCommand {
 
     @Command(description = "Show the cluster's nodes and their replication state.")
     void cluster() throws CommandFailure {
-        show(admin.client().get("/cluster"), ClusterReport.class, Tables::cluster);
+        show(client().get("/cluster"), ClusterReport.class, Tables::cluster);
     }
 
     @Command(description = "Print the active configuration, without secrets.")
     void config() throws CommandFailure {
-        Answer answer = admin.client().get("/config");
+        Answer answer = client().get("/config");
         if (!json) {
             ConfigReport config = answer.as(ConfigReport.class);
             out().println(Harmless.line("# " + config.file() + ", sha256 "
@@ -421,7 +378,7 @@ final class CtlCommand {
                     int limit)
             throws CommandFailure {
         show(
-                admin.client().get("/connections?by=" + AdminClient.encoded(order) + "&limit=" + limit),
+                client().get("/connections?by=" + AdminClient.encoded(order) + "&limit=" + limit),
                 Connections.class,
                 answer -> Tables.connections(answer.connections()));
     }
@@ -435,7 +392,7 @@ final class CtlCommand {
                     String level,
             @Mixin Reason reason)
             throws CommandFailure {
-        AdminClient client = admin.client();
+        AdminClient client = client();
         Map<String, Object> body = because(reason);
         body.put("level", level);
         show(
@@ -443,31 +400,5 @@ final class CtlCommand {
                 LogLevelReport.class,
                 answer -> List.of(Line.plain(Words.word(answer.level()) + " ("
                         + Words.word(answer.source()) + ")")));
-    }
-
-    AdminClient client() throws CommandFailure {
-        return admin.client();
-    }
-
-    /** Prints the lines for a report, and for a change also its delivery and its warnings. */
-    <T> void show(Answer answer, Class<T> report, Function<T, List<Line>> telling) throws CommandFailure {
-        List<Line> lines = new ArrayList<>();
-        if (!json) {
-            lines.addAll(telling.apply(answer.as(report)));
-            lines.addAll(DeliveryLines.of(answer.as(ChangeReport.class)));
-        }
-        show(answer, lines);
-    }
-
-    private void show(Answer answer, List<Line> lines) {
-        if (json) {
-            out().println(Harmless.json(answer.text().strip()));
-        } else {
-            Screen.print(lines, out());
-        }
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 }

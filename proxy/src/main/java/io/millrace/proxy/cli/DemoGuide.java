@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.config.OwnNameServer;
 import io.millrace.proxy.cli.demo.DemoDrill;
 import io.millrace.proxy.cli.demo.DemoPorts;
 import io.millrace.proxy.cli.demo.DemoTraffic;
@@ -74,10 +75,11 @@ final class DemoGuide {
     }
 
     private void printRegionSteps(PrintWriter out) {
-        if (config.gtm() == null) {
+        OwnNameServer gtm = config.find(OwnNameServer.class);
+        if (gtm == null) {
             return;
         }
-        InetSocketAddress dns = config.gtm().binds().get(0);
+        InetSocketAddress dns = gtm.binds().get(0);
         String dig =
                 "dig @" + dns.getAddress().getHostAddress() + " -p " + dns.getPort() + " +short www.gtm.example.com";
         out.printf(

@@ -1,17 +1,21 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.traffic.log.ProcessLog;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.control.admin.Admin;
+import io.millrace.proxy.control.Handover;
+import io.millrace.proxy.control.client.ConfigFile;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.FatalError;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.socket.SystemdNotifier;
-import io.millrace.proxy.node.Handover;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.Reloads;
 import io.millrace.proxy.node.Versions;
+import io.millrace.proxy.node.admin.Admin;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -68,7 +72,7 @@ final class Foreground {
             run(file, read, orders, started);
             return ExitCode.FINE;
         } catch (NodeStartException refused) {
-            LogSetup.flush();
+            ProcessLog.flush();
             if (!refused.problems().isEmpty()) {
                 ConfigFile.print(refused.problems(), err);
                 return ExitCode.MISUSED;
@@ -76,7 +80,7 @@ final class Foreground {
             FatalError.print("cannot start: " + refused.getMessage(), err);
             return ExitCode.FAILED;
         } finally {
-            LogSetup.flush();
+            ProcessLog.flush();
         }
     }
 
@@ -126,14 +130,13 @@ final class Foreground {
                 LOG.error("{} failed by a bug in Millrace, which serves on", order, bug);
             }
         }
-        Config config = reloads.running().config();
-        Handover handover = new Handover(node, config.node(), config.ha());
+        Handover handover = node.handover();
         systemd.stopping(handover.longest());
         node.stop(handover.run());
     }
 
     private static void leaveAtOnce() {
-        LogSetup.flush();
+        ProcessLog.flush();
         Runtime.getRuntime().halt(ExitCode.FAILED);
     }
 }

@@ -47,8 +47,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.setLevel(Level.INFO);
         root.addAppender(log);
         // Changes made through the admin API are audited at every log level.
-        for (String audit : List.of("Service", "Steering", "AlarmTests", "LogLevelRoutes")) {
-            context.getLogger("io.millrace.proxy.control.admin." + audit).setLevel(Level.INFO);
+        for (String audit : List.of("node.admin.Service", "node.admin.AlarmTests", "control.admin.Steering", "control.admin.LogLevelRoutes")) {
+            context.getLogger("io.millrace.proxy." + audit).setLevel(Level.INFO);
         }
         // That a connection of a member ended, of which the cluster's library warns, is told by the change of members.
         context.getLogger("org.jgroups").setLevel(Level.ERROR);
@@ -74,12 +74,5 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
     }
 
-    /**
-     * Writes what is still waiting and ends the log.
-     *
-     * <p>Limits: gives up after a second, so that a terminal that is held does not keep the process.
-     */
-    static void flush() {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
-    }
+
 }

@@ -15,7 +15,7 @@ public final class PackageFiles {
 
     /** Takes the man page's template and the output directory. */
     public static void main(String[] args) throws IOException {
-        CommandLine commands = new CommandLine(new Commands());
+        CommandLine commands = Commands.commandLine();
         Path directory = Files.createDirectories(Path.of(args[1]));
         Files.writeString(
                 directory.resolve("millrace.1"),

@@ -2,6 +2,8 @@ package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.ExitCode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.LogConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.control.client.CommandFailure;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.client.ConfigArgument;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.client.OsSignal;
 import io.millrace.proxy.net.loop.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,18 +1,21 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.control.report.Percent;
-import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.config.BitRate;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.TextTable;
+import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
-import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.control.report.ConnectionReport;
-import io.millrace.proxy.control.report.EventReport;
-import io.millrace.proxy.control.report.Condition;
-import io.millrace.proxy.control.report.ListenerReport;
-import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.ClusterReport;
+import io.millrace.proxy.control.report.Condition;
+import io.millrace.proxy.control.report.ConnectionReport;
+import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.control.report.EventReport;
+import io.millrace.proxy.control.report.ListenerReport;
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.ProblemList;
-import io.millrace.proxy.config.BitRate;
+import io.millrace.proxy.control.report.SessionsReport;
+import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,12 @@
 package io.millrace.proxy.cli;
 
+import java.util.ArrayList;
+import io.millrace.proxy.control.client.Drainable;
+import io.millrace.proxy.config.Nearest;
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.config.Nearest;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,20 +16,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an operator steers: an endpoint, a zone of a pool, a zone in all pools, or a link.
+ * What an operator steers: an endpoint, a zone of a pool, a zone in all pools, or something of a feature.
  *
  * @param pool empty for all
  * @param path of the admin API
+ * @param other null for an endpoint or a zone
  */
-record Target(Kind kind, String pool, String path) {
+record Target(Kind kind, String pool, String path, Drainable other) {
 
     enum Kind {
         ENDPOINT,
         ZONE,
-        LINK
+        OTHER
     }
 
-    private static final Pattern LINK = Pattern.compile("link[:/](.+)");
+    private static final Pattern EXPLICIT = Pattern.compile("([a-z-]+)[:/](.+)");
 
     /** Names that are suggested at most. */
     private static final int SUGGESTIONS = 3;
@@ -34,14 +39,20 @@ record Target(Kind kind, String pool, String path) {
      * What {@code words} means: {@code pool/endpoint}, {@code pool/zone}, {@code zone}, or an endpoint alone where one pool has it.
      *
      * @param pools as the admin API tells them
-     * @param links their names; {@code link:NAME} always means a link, and its name alone does unless a zone has the same
+     * @param others their names by kind; {@code link:NAME} always means a link, and its name alone does unless a zone has the same
      */
-    static Target of(String words, List<PoolReport> pools, List<String> links) throws CommandFailure {
+    static Target of(String words, List<PoolReport> pools, Map<Drainable, List<String>> others) throws CommandFailure {
         Map<String, Set<Target>> known = known(pools);
-        links.forEach(name -> known.putIfAbsent(name, Set.of(link(name))));
-        Matcher explicit = LINK.matcher(words);
-        if (!known.containsKey(words) && explicit.matches()) {
-            return link(explicit.group(1));
+        List<String> kinds = new ArrayList<>(List.of("endpoint", "zone"));
+        Matcher explicit = EXPLICIT.matcher(words);
+        for (Drainable kind : others.keySet()) {
+            others.get(kind).forEach(name -> known.putIfAbsent(name, Set.of(other(kind, name))));
+            if (!known.containsKey(words) && explicit.matches() && explicit.group(1).equals(kind.word())) {
+                return other(kind, explicit.group(2));
+            }
+            if (!others.get(kind).isEmpty()) {
+                kinds.add(kind.word());
+            }
         }
         Set<Target> meant = known.getOrDefault(words, Set.of());
         if (meant.size() == 1) {
@@ -53,7 +64,8 @@ record Target(Kind kind, String pool, String path) {
                         .filter(name -> name.endsWith("/" + words))
                         .limit(SUGGESTIONS)
                         .toList();
-        String unknown = links.isEmpty() ? "no endpoint or zone is called " : "no endpoint, zone or link is called ";
+        String last = kinds.remove(kinds.size() - 1);
+        String unknown = "no " + String.join(", ", kinds) + " or " + last + " is called ";
         String problem = meant.isEmpty() ? unknown : "several are called ";
         throw CommandFailure.misused(problem
                 + words
@@ -62,8 +74,8 @@ record Target(Kind kind, String pool, String path) {
                         : " (did you mean " + String.join(" or ", near) + "?)"));
     }
 
-    private static Target link(String name) {
-        return new Target(Kind.LINK, "", AdminClient.path("links", name));
+    private static Target other(Drainable kind, String name) {
+        return new Target(Kind.OTHER, "", kind.path(name), kind);
     }
 
     private static Map<String, Set<Target>> known(List<PoolReport> pools) {
@@ -86,7 +98,7 @@ record Target(Kind kind, String pool, String path) {
 
     private static void add(Map<String, Set<Target>> known, String name, Kind kind, String pool, String... path) {
         known.computeIfAbsent(name, unused -> new LinkedHashSet<>())
-                .add(new Target(kind, pool, AdminClient.path(path)));
+                .add(new Target(kind, pool, AdminClient.path(path), null));
     }
 
     /** Names that have the words in them, as those of a pool have its name; else the one that is spelled most alike. */

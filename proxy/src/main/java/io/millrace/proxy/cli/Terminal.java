@@ -1,5 +1,7 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.Screen;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,5 +1,13 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.AdminOptions;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.Harmless;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.Screen;
+import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.StatusReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,10 +55,10 @@ final class TopCommand implements Callable<Integer> {
             tell(client, out);
             return ExitCode.FINE;
         }
-        StatusReport first = client.status();
+        StatusReport first = NodeStatus.of(client.get("/status")).core();
         if (once || !Screen.isTerminal()) {
             isOverInASecond();
-            Screen.print(new TopPicture(first, client.status()).lines(ALL_LINES), out);
+            Screen.print(new TopPicture(first, NodeStatus.of(client.get("/status")).core()).lines(ALL_LINES), out);
             return ExitCode.FINE;
         }
         try (Terminal terminal = new Terminal(out, quit)) {
@@ -80,7 +88,7 @@ final class TopCommand implements Callable<Integer> {
             Terminal.Size size = terminal.size();
             List<Line> lines = new ArrayList<>();
             try {
-                StatusReport next = client.status();
+                StatusReport next = NodeStatus.of(client.get("/status")).core();
                 before = now;
                 now = next;
             } catch (CommandFailure silent) {

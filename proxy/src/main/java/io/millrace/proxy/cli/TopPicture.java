@@ -1,13 +1,16 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.control.report.Percent;
-import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.cli.Tables.Member;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.TextTable;
+import io.millrace.proxy.control.client.Tone;
+import io.millrace.proxy.control.report.Condition;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.NodeReport;
-import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.control.report.Condition;
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.cli.Tables.Member;
+import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.control.admin.Admin;
 import io.millrace.proxy.net.loop.LowPriority;
+import io.millrace.proxy.node.admin.Admin;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

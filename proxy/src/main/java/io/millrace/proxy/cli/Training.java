@@ -1,8 +1,10 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.traffic.log.ProcessLog;
 import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Transport;
+import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.Versions;
 import java.io.IOException;
@@ -73,7 +75,7 @@ public final class Training {
             System.err.println("millrace: no archive: " + failed.getMessage());
             System.exit(ExitCode.FAILED);
         }
-        LogSetup.flush();
+        ProcessLog.flush();
         System.exit(ExitCode.FINE);
     }
 

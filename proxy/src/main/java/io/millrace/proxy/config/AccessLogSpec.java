@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /** The keys of {@code access-log} of a listener. */
-final class AccessLogSpec {
+public final class AccessLogSpec {
 
-    static final Key<LogTarget> TO = Key.required(
+    public static final Key<LogTarget> TO = Key.required(
             "to",
             new LogTargetType(),
             "Log destination: a file (relative to the configuration file), stdout, or a syslog server");
@@ -16,17 +16,17 @@ final class AccessLogSpec {
             Scalars.text(LogFormat.EXPECTED, LogFormat.MAX_LENGTH, LogFormat.FORM, LogFormat::checked),
             "json",
             "json, clf, haproxy, or a pattern such as '%{client} %{request} %{status}'");
-    static final Key<Integer> QUEUE = Key.withDefault(
+    public static final Key<Integer> QUEUE = Key.withDefault(
             "queue",
             Scalars.size("64KiB", "256MiB"),
             "1MiB",
             "Buffer for unwritten lines, per worker. When it is full, lines are dropped and counted");
-    static final Key<Integer> MAX_SIZE = Key.withDefault(
+    public static final Key<Integer> MAX_SIZE = Key.withDefault(
             "max-size",
             Portions.offOrSize("64KiB", "1GiB"),
             "off",
             "Rotate the file at this size, to .1, .2 and so on (files only)");
-    static final Key<Integer> KEEP =
+    public static final Key<Integer> KEEP =
             Key.withDefault("keep", Scalars.whole(1, 100), "5", "Number of rotated files to keep");
 
     static final Section SECTION = new Section(List.of(TO, FORMAT, QUEUE, MAX_SIZE, KEEP));
@@ -34,7 +34,7 @@ final class AccessLogSpec {
     private AccessLogSpec() {}
 
     /** Null for no log. */
-    static AccessLogConfig buildOrNull(Values log, Protocol protocol) {
+    public static AccessLogConfig buildOrNull(Values log, Protocol protocol) {
         return log == null
                 ? null
                 : new AccessLogConfig(

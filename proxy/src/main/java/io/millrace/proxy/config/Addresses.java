@@ -21,7 +21,7 @@ public final class Addresses {
     private Addresses() {}
 
     /** Where a listener binds: every address of the machine, and port 0, are fine. */
-    static ScalarType<InetSocketAddress> bind() {
+    public static ScalarType<InetSocketAddress> bind() {
         String expected = "an IP address with a port 0..65535 such as 0.0.0.0:80, \"[::]:80\", localhost:80";
         return type(
                 expected, MAX_LENGTH, FORM + "|(?::|:::)?[0-9]{1,5}", text -> parse(withWildcard(text), 0, expected));
@@ -43,7 +43,7 @@ public final class Addresses {
     }
 
     /** Where an endpoint listens: one machine, one port. A host name stays unresolved. */
-    static ScalarType<InetSocketAddress> endpoint() {
+    public static ScalarType<InetSocketAddress> endpoint() {
         String expected =
                 "an IP address or host name with a port 1..65535 such as 10.0.0.1:80, \"[2001:db8::1]:80\", db.example.com:80";
         return type(expected, MAX_NAME_LENGTH, FORM, text -> {

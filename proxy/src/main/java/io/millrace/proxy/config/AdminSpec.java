@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /** The keys of {@code admin}. */
-final class AdminSpec {
+public final class AdminSpec {
 
     /** Few connections come here, and each may cost a handshake. */
     private static final int MAX_HANDSHAKES = 100;
 
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    static final Key<InetSocketAddress> BIND = Key.withDefault(
+    public static final Key<InetSocketAddress> BIND = Key.withDefault(
             "bind",
             Addresses.bind(),
             "127.0.0.1:9900",
@@ -74,7 +74,7 @@ final class AdminSpec {
     }
 
     /** Whether the TLS handshake fails without a client certificate, even for routes that are open to all. */
-    static boolean requiresClientCertificate(Values admin) {
+    public static boolean requiresClientCertificate(Values admin) {
         Values tls = admin.of(TLS);
         return tls != null && tls.says(CLIENT_CA) && !admin.says(TOKEN_FILE);
     }

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** The keys of an alarm: who is called when the health of a pool changes. */
-final class AlarmSpec {
+public final class AlarmSpec {
     static final int MAX_ALARMS = 64;
     private static final int MAX_WORDS = 64;
     private static final int MAX_URL = 2048;
@@ -73,7 +73,7 @@ final class AlarmSpec {
     private AlarmSpec() {}
 
     /** Never shown in a problem: addresses of webhooks and their like often are what gives access to them. */
-    static ScalarType<URI> address(String whose) {
+    public static ScalarType<URI> address(String whose) {
         return new ScalarType<>(
                 "the address of " + whose + ": " + URL_EXPECTED,
                 Set.of(Tag.STR),

@@ -25,7 +25,7 @@ public final class BitRate {
     private static final Pattern NO_UNIT = Pattern.compile(AMOUNT + "b?");
 
     /** The configuration type. Its value is in bits per second. */
-    static final ScalarType<Long> TYPE =
+    public static final ScalarType<Long> TYPE =
             new ScalarType<>(EXPECTED, Set.of(Tag.STR), Scalars.pattern(FORM), BitRate::parse);
 
     private BitRate() {}

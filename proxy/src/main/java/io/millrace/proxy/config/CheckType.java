@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The kinds of health checks, as a file names them. */
-enum CheckType {
+public enum CheckType {
     TCP,
     TLS,
     HTTP,
@@ -24,7 +24,7 @@ enum CheckType {
     static final Set<CheckType> FROM_HERE = EnumSet.complementOf(EnumSet.of(COMMAND));
 
     /** As in a file. */
-    String word() {
+    public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 

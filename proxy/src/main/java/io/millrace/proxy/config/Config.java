@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import java.util.Objects;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.name.NamePolicy;
 import java.util.List;
@@ -17,9 +18,7 @@ import java.util.stream.Collectors;
  * @param pools in the order of the file; none only with {@code gtm}
  * @param alarms in the order of the file
  * @param cluster null for a node that shares its sessions with no other
- * @param metersTo who is told all meters, besides those who ask; null for nobody
- * @param tracing null where traces are passed on as they come
- * @param gtm null for a node without the traffic manager
+ * @param features the settings of the features that have any
  */
 public record Config(
         NodeConfig node,
@@ -30,18 +29,22 @@ public record Config(
         List<PoolConfig> pools,
         List<Alarm> alarms,
         ClusterConfig cluster,
-        OtlpConfig metersTo,
-        TracingConfig tracing,
-        HaConfig ha,
-        GtmConfig gtm,
         LogConfig log,
-        CapacityConfig capacity,
-        List<LinkConfig> links) {
+        List<Record> features) {
     public Config {
         listeners = List.copyOf(listeners);
         pools = List.copyOf(pools);
         alarms = List.copyOf(alarms);
-        links = List.copyOf(links);
+        features = List.copyOf(features);
+    }
+
+    /** The settings of a feature, by their class or an interface of it; null if there are none. */
+    public <T> T find(Class<T> type) {
+        return features.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
+    }
+
+    public VirtualAddresses virtualAddresses() {
+        return Objects.requireNonNullElse(find(VirtualAddresses.class), VirtualAddresses.NONE);
     }
 
     /** The names of the pools that UDP listeners use. */

@@ -9,7 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** The bytes of a configuration file, read up to a limit whatever the file claims to be. */
-final class ConfigFile {
+public final class ConfigFile {
     private ConfigFile() {}
 
     /**
@@ -22,7 +22,7 @@ final class ConfigFile {
     }
 
     /** The same for a file of another kind. */
-    static byte[] bytesOrNull(Path file, String expected, Reading reading) {
+    public static byte[] bytesOrNull(Path file, String expected, Reading reading) {
         if (Files.isDirectory(file)) {
             reading.refuseFile("is a directory (expected: " + expected + ")");
             return null;

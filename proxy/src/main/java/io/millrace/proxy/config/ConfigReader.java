@@ -95,7 +95,7 @@ public final class ConfigReader {
                 : new Invalid(reading.problems(), NamedFiles.of(values), LogSpec.build(values.of(ConfigSpec.LOG)));
     }
 
-    static String textOrNull(byte[] bytes, Reading reading) {
+    public static String textOrNull(byte[] bytes, Reading reading) {
         if (bytes.length > FileLimits.bytes()) {
             reading.refuseFile(FileLimits.tooManyBytes());
             return null;

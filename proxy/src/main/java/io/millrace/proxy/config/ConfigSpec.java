@@ -4,6 +4,7 @@ import io.millrace.healthcheck.name.NamePolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,9 +16,9 @@ import org.snakeyaml.engine.v2.nodes.Node;
  * <p>The reader, the JSON Schema and the reference table of the documentation are all made from it. What holds between
  * keys (names that must exist, addresses that must differ) is in {@link CrossChecks}.
  */
-final class ConfigSpec {
+public final class ConfigSpec {
     static final int MAX_LISTENERS = 1000;
-    static final int MAX_POOLS = 10_000;
+    public static final int MAX_POOLS = 10_000;
 
     /** Of pools that say so: with those that flows have by themselves, no more than nodes can compare. */
     static final int MAX_TABLES = 500;
@@ -26,6 +27,10 @@ final class ConfigSpec {
     static final int MAX_ENDPOINTS = 20_000;
     static final int MAX_CONNECTIONS = 10_000_000;
 
+    private static final List<FeatureSpec> FEATURES = Extensions.of(FeatureSpec.class);
+    static final List<Key<?>> STANDALONE =
+            FEATURES.stream().<Key<?>>map(FeatureSpec::standaloneKey).filter(Objects::nonNull).toList();
+
     static final Key<Values> NODE = Key.section("node", NodeSpec.SECTION, "Settings of this process");
     static final Key<Values> LOG = Key.section("log", LogSpec.SECTION, "The process log on standard error");
     static final Key<Values> LIMITS = Key.section("limits", NodeSpec.LIMITS, "Process-wide limits");
@@ -33,62 +38,39 @@ final class ConfigSpec {
     static final Key<List<Located<Values>>> LISTENERS = Key.optional(
             "listeners",
             ListType.of("listeners", ListenerSpec.SECTION, 1, MAX_LISTENERS),
-            "**required** without `gtm`",
+            STANDALONE.stream().map(key -> " without `" + key.name() + "`").collect(Collectors.joining(" and", "**required**", "")),
             "Addresses that accept clients, and where their traffic goes");
-    static final Key<List<Located<Values>>> POOLS = Key.optional(
+    public static final Key<List<Located<Values>>> POOLS = Key.optional(
             "pools",
             ListType.of("pools", PoolSpec.SECTION, 1, MAX_POOLS),
             "**required** if a listener names a pool",
             "Groups of backend servers");
-    static final Key<GtmSpec.Parsed> GTM =
-            Key.optional("gtm", new GtmSpec(), "none", "Global traffic manager: DNS failover between regions");
-
     static final Key<List<Located<Values>>> ALARMS = Key.optional(
             "alarms",
             ListType.of("alarms", AlarmSpec.SECTION, 0, AlarmSpec.MAX_ALARMS),
             "none",
             "Commands and webhooks to call on health events");
 
-    static final Key<Values> CLUSTER =
+    public static final Key<Values> CLUSTER =
             Key.optional("cluster", ClusterSpec.SECTION, "none", "Session replication between nodes");
 
-    static final Key<Values> HA =
-            Key.optional("ha", HaSpec.SECTION, "none", "Virtual addresses that Keepalived or BIRD moves between nodes");
-
-    static final Key<Values> ADMIN =
+    public static final Key<Values> ADMIN =
             Key.optional("admin", AdminSpec.SECTION, "none", "HTTP admin API, for monitoring and control");
 
-    static final Key<Values> METRICS =
-            Key.section("metrics", TelemetrySpec.METRICS, "Metrics push, in addition to the admin API's /metrics");
-    static final Key<Values> TRACING = Key.optional(
-            "tracing", TelemetrySpec.TRACING, "none", "Distributed tracing (W3C traceparent), with requests as spans");
 
     static final Section ROOT = new Section(
-            List.of(
-                    NODE,
-                    LOG,
-                    ADMIN,
-                    LIMITS,
-                    DNS,
-                    LinkSpec.LINKS,
-                    LISTENERS,
-                    POOLS,
-                    GTM,
-                    DemandReportSpec.DEMAND_REPORT,
-                    ALARMS,
-                    CLUSTER,
-                    HA,
-                    METRICS,
-                    TRACING,
-                    NamedNetworks.KEY,
-                    BandwidthGroupSpec.GROUPS),
+            Section.join(
+                    List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS),
+                    FeatureSpec.Place.TOP_LEVEL,
+                    List.of(ALARMS, CLUSTER, NamedNetworks.KEY, BandwidthGroupSpec.GROUPS)),
             Map.of(
                     "$schema",
                     "https://json-schema.org/draft/2020-12/schema",
                     "title",
                     "Millrace configuration",
                     "anyOf",
-                    List.of(required(LISTENERS), required(GTM))));
+                    Stream.concat(Stream.of(LISTENERS), STANDALONE.stream())
+.map(ConfigSpec::required).toList()));
 
     private ConfigSpec() {}
 
@@ -104,7 +86,7 @@ final class ConfigSpec {
 
     /** A node that only runs the traffic manager needs neither listeners nor pools. */
     static void checkRequired(Values root, Spot spot, Reading reading) {
-        if (root.says(LISTENERS) || !root.says(GTM)) {
+        if (root.says(LISTENERS) || STANDALONE.stream().noneMatch(root::says)) {
             Stream.of(LISTENERS, POOLS)
                     .filter(key -> !root.says(key) && (key == LISTENERS || needsPools(root)))
                     .forEach(key -> reading.refuse(spot, Section.missing(key)));
@@ -121,6 +103,16 @@ final class ConfigSpec {
         return listeners.isEmpty() || Stream.concat(own, ofRoutes).findAny().isPresent();
     }
 
+    /** How host names are resolved. */
+    public static NamePolicy names(Values root) {
+        return DnsSpec.build(root.of(DNS));
+    }
+
+    /** The names of the pools, as far as they were not refused. */
+    public static List<String> poolNames(Values root) {
+        return CrossChecks.said(CrossChecks.present(root.items(POOLS)), PoolSpec.NAME).stream().map(Located::value).toList();
+    }
+
     /** The configuration of values without a problem. */
     static Config build(Values root, Reading reading) {
         List<ListenerConfig> listeners = root.items(LISTENERS).stream()
@@ -135,12 +127,11 @@ final class ConfigSpec {
         ClusterConfig cluster = ClusterSpec.buildOrNull(root.of(CLUSTER));
         Map<String, Duration> sharedFlows = cluster == null ? Map.of() : flows(listeners);
         NodeConfig node = NodeSpec.node(root.of(NODE));
-        NamePolicy names = DnsSpec.build(root.of(DNS));
         return new Config(
                 node,
                 AdminSpec.buildOrNull(root.of(ADMIN)),
                 NodeSpec.limits(root.of(LIMITS)),
-                names,
+                names(root),
                 listeners,
                 root.items(POOLS).stream()
                         .map(Located::value)
@@ -154,13 +145,8 @@ final class ConfigSpec {
                         .map(a -> AlarmSpec.build(a.value(), node.name()))
                         .toList(),
                 cluster,
-                TelemetrySpec.metersOrNull(root.of(METRICS)),
-                TelemetrySpec.tracingOrNull(root.of(TRACING)),
-                HaSpec.build(root.of(HA)),
-                root.says(GTM) ? root.of(GTM).build(names) : null,
                 LogSpec.build(root.of(LOG)),
-                CapacitySpec.build(root),
-                LinkSpec.build(root, reading));
+                FEATURES.stream().map(feature -> feature.build(root, reading)).filter(Objects::nonNull).toList());
     }
 
     private static Set<String> layer4Pools(List<ListenerConfig> listeners) {

@@ -34,23 +34,19 @@ public final class CrossChecks {
         listenerChecks.check(listeners);
         Located<Values> admin = root.located(ConfigSpec.ADMIN);
         listenerChecks.checkAdmin(admin);
-        GtmSpec.Parsed gtm = root.of(ConfigSpec.GTM);
-        if (gtm != null) {
-            gtm.binds().forEach(listenerChecks::checkDnsBind);
-        }
+        List<FeatureSpec> features = Extensions.of(FeatureSpec.class);
+        features.forEach(feature -> feature.binds(root).forEach(listenerChecks::checkDnsBind));
         AdminSpec.check(admin, reading);
         AccessLogSpec.check(listeners, reading);
         said(listeners, ListenerSpec.ACCESS).forEach(access -> AccessSpec.check(access, reading));
         Values node = root.of(ConfigSpec.NODE);
         new PoolChecks(reading).check(pools, node == null ? null : node.of(NodeSpec.ZONE));
-        LinkRules.check(root, reading);
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
-        HaSpec.check(root, poolNames, namesOf(pools, pool -> !pool.says(PoolSpec.HEALTH_CHECK)), reading);
-        DemandReportSpec.check(root, poolNames, reading);
         ClusterSpec.check(root.of(ConfigSpec.CLUSTER), reading);
         BandwidthGroupSpec.check(root, listeners, reading);
         ZoneNetworks.check(pools, reading);
+        features.forEach(feature -> feature.check(root, reading));
     }
 
     private static Set<String> tlsPools(List<Located<Values>> pools) {
@@ -65,7 +61,7 @@ public final class CrossChecks {
                         && pool.of(UpstreamSpec.PROXY_PROTOCOL) != null);
     }
 
-    private static Set<String> namesOf(List<Located<Values>> pools, Predicate<Values> meant) {
+    public static Set<String> namesOf(List<Located<Values>> pools, Predicate<Values> meant) {
         return pools.stream()
                 .map(Located::value)
                 .filter(meant)

@@ -10,14 +10,14 @@ import org.snakeyaml.engine.v2.nodes.Node;
  * positions of its values do not stay in memory. That keeps lists of many thousand items small.
  */
 @NullMarked
-record DeferredList(ListType<Values> list) implements ValueType<Node> {
+public record DeferredList(ListType<Values> list) implements ValueType<Node> {
 
-    static DeferredList of(String itemName, Section item, int min, int max) {
+    public static DeferredList of(String itemName, Section item, int min, int max) {
         return new DeferredList(ListType.of(itemName, item, min, max));
     }
 
     /** Reads the list under {@code key}, if there is one, and passes on each item that is a section. */
-    static void forEach(Values parent, Key<Node> key, Reading reading, Consumer<Located<Values>> action) {
+    public static void forEach(Values parent, Key<Node> key, Reading reading, Consumer<Located<Values>> action) {
         Located<Node> node = parent.located(key);
         if (node != null && node.value() != null && key.type() instanceof DeferredList deferred) {
             ListType<Values> list = deferred.list();

@@ -40,7 +40,7 @@ public record EndpointConfig(
         return hostName == null ? null : withoutFinalDot(hostName);
     }
 
-    static String withoutFinalDot(String name) {
+    public static String withoutFinalDot(String name) {
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The keys of {@code health-check}; those that say what is asked are in {@link ProbeSpec}. */
-final class HealthCheckSpec {
+public final class HealthCheckSpec {
 
     /** The keys that only some types of checks have. */
     record Group(Set<CheckType> types, List<Key<?>> keys) {}
@@ -41,13 +41,13 @@ final class HealthCheckSpec {
             Scalars.duration("50ms", "24h"),
             "10s",
             "Maximum interval of the backoff for an endpoint that stays DOWN; at least interval");
-    static final Key<InetAddress> ADDRESS = Key.optional(
+    public static final Key<InetAddress> ADDRESS = Key.optional(
             "address", ProbeTypes.address(), "the endpoint's own", "Address to check instead of the endpoint's");
-    static final Key<Integer> PORT =
+    public static final Key<Integer> PORT =
             Key.optional("port", Scalars.whole(1, 65_535), "the endpoint's own", "Port to check (all but icmp)");
-    static final Key<InetAddress> SOURCE =
+    public static final Key<InetAddress> SOURCE =
             Key.optional("source", ProbeTypes.address(), "any", "Source address of checks (all but command)");
-    static final Key<ProxyHeader> PROXY_PROTOCOL = Key.optional(
+    public static final Key<ProxyHeader> PROXY_PROTOCOL = Key.optional(
             "proxy-protocol",
             Scalars.oneOf(ProxyHeader.class, HealthCheckSpec::word),
             "as for the pool; off if address or port is set",
@@ -67,7 +67,7 @@ final class HealthCheckSpec {
     static final Map<CheckType, Key<?>> REQUIRED =
             Map.of(CheckType.UDP, ProbeSpec.SEND, CheckType.COMMAND, ProbeSpec.COMMAND);
 
-    static final Section SECTION = new Section(keys(), Map.of("allOf", rules()))
+    public static final Section SECTION = new Section(keys(), Map.of("allOf", rules()))
             .withDefaults(
                     DependentDefault.ordered(FAST_INTERVAL, INTERVAL).onlyIfSet(FAST_INTERVAL),
                     DependentDefault.ordered(INTERVAL, LONGEST_INTERVAL));
@@ -167,7 +167,7 @@ final class HealthCheckSpec {
     }
 
     /** Defaults of the other intervals give way to an interval that the file says. */
-    static CheckTiming timing(Values check) {
+    public static CheckTiming timing(Values check) {
         Duration interval = check.of(INTERVAL);
         Duration fast = check.of(FAST_INTERVAL);
         Duration longest = check.of(LONGEST_INTERVAL);

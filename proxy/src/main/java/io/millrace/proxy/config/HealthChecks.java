@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 
 /** The rules between the values of a health check, and between it and the endpoints it is for. */
-final class HealthChecks {
+public final class HealthChecks {
     private final Reading reading;
     private final Map<Path, String> caFileRefusals = new HashMap<>();
     private String icmpRefusal;
 
-    HealthChecks(Reading reading) {
+    public HealthChecks(Reading reading) {
         this.reading = reading;
     }
 
-    void check(Located<Values> check, List<Located<InetSocketAddress>> endpoints) {
+    public void check(Located<Values> check, List<Located<InetSocketAddress>> endpoints) {
         Values values = check == null ? null : check.value();
         CheckType type = values == null ? null : values.of(ProbeSpec.TYPE);
         if (type == null) {

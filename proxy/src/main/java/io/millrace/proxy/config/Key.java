@@ -22,7 +22,7 @@ public record Key<T>(String name, ValueType<T> type, boolean required, T default
         return new Key<>(name, type, false, type.ofText(defaultText), defaultText, doc);
     }
 
-    static Key<Values> section(String name, Section type, String doc) {
+    public static Key<Values> section(String name, Section type, String doc) {
         return new Key<>(name, type, false, Values.NONE, null, doc);
     }
 
@@ -32,7 +32,7 @@ public record Key<T>(String name, ValueType<T> type, boolean required, T default
             // Its short form is a name, which may be "off" unless the default says otherwise.
             return "off".equals(defaultText);
         }
-        return (type instanceof Section || type instanceof GtmSpec || type instanceof SectionOrList)
+        return (type.isSection() || type instanceof SectionOrList)
                 && "none".equals(defaultText);
     }
 

@@ -18,7 +18,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
  * and {@link NetworkList} replaces each name with its blocks.
  */
 @NullMarked
-final class NamedNetworks {
+public final class NamedNetworks {
     /** A name begins with a letter and has no colon, so it is never an address, {@code asn:N} or {@code country:XX}. */
     static final String NAME_FORM = "[A-Za-z][A-Za-z0-9._-]{0,63}";
 
@@ -135,7 +135,7 @@ final class NamedNetworks {
     }
 
     /** The network that is named at {@code spot}; null if a block is written there. */
-    @Nullable
+    public @Nullable
     String nameAt(Spot spot) {
         return uses.get(spot);
     }

@@ -18,13 +18,13 @@ import org.snakeyaml.engine.v2.nodes.Node;
  * @param max the limit after the replacement
  */
 @NullMarked
-record NetworkList<T>(String itemName, ScalarType<T> literal, Function<Cidr, T> ofBlock, int min, int max)
+public record NetworkList<T>(String itemName, ScalarType<T> literal, Function<Cidr, T> ofBlock, int min, int max)
         implements ValueType<List<Located<T>>> {
 
     /** One of the two is set. */
     private record Item<V>(@Nullable V literal, @Nullable String network) {}
 
-    static NetworkList<Cidr> ofBlocks(int min, int max) {
+    public static NetworkList<Cidr> ofBlocks(int min, int max) {
         return new NetworkList<>("addresses, blocks or network names", Addresses.block(), block -> block, min, max);
     }
 

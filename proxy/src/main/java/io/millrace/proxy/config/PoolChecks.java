@@ -40,7 +40,6 @@ final class PoolChecks {
             healthChecks.check(pool.value().located(PoolSpec.HEALTH_CHECK), CrossChecks.said(inPool, PoolSpec.ADDRESS));
             CheckPortSpec.check(pool.value(), inPool, reading);
             checkPreferLocal(pool.value().of(PoolSpec.FAILOVER), nodeZone);
-            CapacitySpec.check(pool.value(), reading);
             EjectionSpec.check(pool.value().of(PoolSpec.EJECTION), reading);
             if (AffinitySpec.hasTable(pool.value()) && ++tables == ConfigSpec.MAX_TABLES + 1) {
                 refuse(pool, "too many pools with affinity.table", "at most " + ConfigSpec.MAX_TABLES);

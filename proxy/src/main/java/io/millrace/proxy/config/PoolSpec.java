@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** The keys of a pool. */
-final class PoolSpec {
+public final class PoolSpec {
     private static final String MIN_WAIT = "1ms";
     private static final String MAX_WAIT = "24h";
     private static final int MAX_ZONES = 64;
@@ -53,25 +53,25 @@ final class PoolSpec {
     private static final Key<Integer> RETRY_MIN =
             Key.withDefault("min", Scalars.whole(0, 1000), "3", "Concurrent retries that are always allowed");
 
-    static final Key<AdminState> STATE = Key.withDefault(
+    public static final Key<AdminState> STATE = Key.withDefault(
             "state",
             Scalars.oneOf(AdminState.class),
             "ready",
             "Admin state: draining stops new traffic, and maintenance also stops health checks");
-    static final Key<Resolve> RESOLVE = Key.withDefault(
+    public static final Key<Resolve> RESOLVE = Key.withDefault(
             "resolve",
             Scalars.oneOf(Resolve.class),
             "all",
             "For a host name: make each address an endpoint (all), or use only the first (first)");
-    static final Key<InetSocketAddress> ADDRESS =
+    public static final Key<InetSocketAddress> ADDRESS =
             Key.required("address", new EndpointAddressType(), "Address or host name and port of the backend server");
-    static final Key<Integer> WEIGHT =
+    public static final Key<Integer> WEIGHT =
             Key.withDefault("weight", Scalars.whole(0, 256), "1", "Relative share of traffic; 0 for no new traffic");
     private static final ShortForm<InetSocketAddress> ENDPOINT = new ShortForm<>(
-            new Section(List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT, CapacitySpec.OF_ENDPOINT)),
+            new Section(Section.join(List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT), FeatureSpec.Place.ENDPOINT, List.of())),
             ADDRESS);
 
-    static final Key<String> ZONE_NAME = Key.required("name", Scalars.name("a zone"), "Zone name, unique in its pool");
+    public static final Key<String> ZONE_NAME = Key.required("name", Scalars.name("a zone"), "Zone name, unique in its pool");
     static final Key<Role> ROLE = Key.withDefault(
             "role",
             Scalars.oneOf(Role.class),
@@ -83,22 +83,14 @@ final class PoolSpec {
             Scalars.whole(0, MAX_TIER),
             "0 for primary, 1 for backup",
             "Failover priority among the backup zones, lower first");
-    static final Key<List<Located<Values>>> ENDPOINTS = Key.required(
+    public static final Key<List<Located<Values>>> ENDPOINTS = Key.required(
             "endpoints",
             ListType.of("endpoints", ENDPOINT, 1, ConfigSpec.MAX_ENDPOINTS),
             "Backend servers, each an address or a mapping of these keys");
-    private static final Section ZONE = new Section(List.of(
-                    ZONE_NAME,
-                    ROLE,
-                    TIER,
-                    STATE,
-                    CapacitySpec.OF_ZONE,
-                    ViaSpec.OF_ZONE,
-                    ZoneNetworks.NETWORK,
-                    ENDPOINTS))
+    private static final Section ZONE = new Section(Section.join(List.of(ZONE_NAME, ROLE, TIER, STATE), FeatureSpec.Place.ZONE, List.of(ZoneNetworks.NETWORK, ENDPOINTS)))
             .withDefaults(DependentDefault.when(zone -> zone.of(TIER) != null && zone.of(TIER) > 0, ROLE, Role.BACKUP));
 
-    static final Key<String> NAME =
+    public static final Key<String> NAME =
             Key.required("name", Scalars.name("a pool"), "Unique name, used by listeners, logs and metrics");
     static final Key<Balance> BALANCE = Key.optional(
             "balance",
@@ -118,7 +110,7 @@ final class PoolSpec {
             "retry-budget",
             new Section(List.of(RETRY_PERCENT, RETRY_MIN)),
             "Limit on concurrent retries. Further retries wait (http only)");
-    static final Key<Values> HEALTH_CHECK = Key.optional(
+    public static final Key<Values> HEALTH_CHECK = Key.optional(
             "health-check",
             HealthCheckSpec.SECTION,
             "none",
@@ -145,9 +137,7 @@ final class PoolSpec {
             "Instead of zones: the endpoints of one primary zone named " + DEFAULT_ZONE);
 
     static final Section SECTION = new Section(
-                    List.of(
-                            NAME,
-                            BALANCE,
+Section.join(List.of(NAME, BALANCE,
                             HashSpec.HASH,
                             AffinitySpec.AFFINITY,
                             TIMEOUTS,
@@ -163,10 +153,7 @@ final class PoolSpec {
                             FAILOVER,
                             ConnectionPolicySpec.CONNECT_RETRY,
                             ConnectionPolicySpec.CLOSE_ON_DOWN,
-                            TcpKeepaliveSpec.OF_POOL,
-                            ViaSpec.OF_POOL,
-                            ZONES,
-                            POOL_ENDPOINTS),
+                            TcpKeepaliveSpec.OF_POOL), FeatureSpec.Place.POOL, List.of(ZONES, POOL_ENDPOINTS)),
                     Map.of(
                             "oneOf",
                             List.of(
@@ -212,7 +199,7 @@ final class PoolSpec {
     }
 
     /** The zones of a pool. Endpoints that are listed without zones form one primary zone. */
-    static List<Located<Values>> zones(Values pool) {
+    public static List<Located<Values>> zones(Values pool) {
         Located<List<Located<Values>>> endpoints = pool.located(POOL_ENDPOINTS);
         if (endpoints == null || pool.says(ZONES)) {
             return pool.items(ZONES);
@@ -264,7 +251,7 @@ final class PoolSpec {
     }
 
     /** The tier of a zone, whether the file says it or not; null when it was refused. */
-    static Integer tier(Values zone) {
+    public static Integer tier(Values zone) {
         return zone.says(TIER) ? zone.of(TIER) : Integer.valueOf(zone.of(ROLE) == Role.BACKUP ? 1 : 0);
     }
 }

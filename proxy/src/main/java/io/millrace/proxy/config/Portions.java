@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** The scalar types of shares, counts and factors that may be off. Ranges include both ends. */
-final class Portions {
+public final class Portions {
     private static final Pattern PERCENT = Pattern.compile("(0|[1-9][0-9]{0,2}) ?%");
     private static final Pattern DECIMAL = Pattern.compile("(?:0|[1-9][0-9]{0,5})(?:\\.[0-9]{1,6})?");
     private static final Pattern FINE_PERCENT = Pattern.compile("((?:0|[1-9][0-9]?)(?:\\.[0-9]{1,4})?|100) ?%");
@@ -27,7 +27,7 @@ final class Portions {
     }
 
     /** A share with up to four decimals such as {@code 0.1%}, as 0.001. */
-    static ScalarType<Double> finePercent() {
+    public static ScalarType<Double> finePercent() {
         String expected = "a share 0%..100% such as 0.1%";
         return new ScalarType<>(expected, Set.of(Tag.STR), Scalars.pattern(FINE_PERCENT.pattern()), text -> {
             Matcher matcher = FINE_PERCENT.matcher(text);
@@ -57,7 +57,7 @@ final class Portions {
     }
 
     /** A number of endpoints, or a share in percent. */
-    static ScalarType<MinAvailable> countOrPercent(int max) {
+    public static ScalarType<MinAvailable> countOrPercent(int max) {
         String expected = "a whole number 0.." + max + " or a share 0%..100% such as 10%";
         Map<String, Object> schema =
                 ConfigSchema.anyOf(Scalars.wholeSchema(0, max), Scalars.pattern(PERCENT.pattern()));

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The keys of a health check that say what is asked and what is expected. */
-final class ProbeSpec {
+public final class ProbeSpec {
     private static final int MAX_STATUS_RANGES = 32;
     private static final int MAX_WORDS = 64;
     private static final List<StatusRange> SUCCESSFUL = List.of(new StatusRange(200, 399));
 
-    static final Key<CheckType> TYPE = Key.required("type", Scalars.oneOf(CheckType.class), "Type of health check");
+    public static final Key<CheckType> TYPE = Key.required("type", Scalars.oneOf(CheckType.class), "Type of health check");
 
     static final Key<String> PATH = Key.withDefault("path", ProbeTypes.path(), "/", "Request path (http, https)");
     static final Key<String> METHOD =
             Key.withDefault("method", ProbeTypes.method(), "GET", "Request method (http, https)");
-    static final Key<String> HOST = Key.optional(
+    public static final Key<String> HOST = Key.optional(
             "host",
             ProbeTypes.host(),
             "the TLS server name; else the endpoint's own name or address",
@@ -58,12 +58,12 @@ final class ProbeSpec {
     static final Key<Boolean> TLS =
             Key.optional("tls", Scalars.bool(), "as for the pool; else false", "Use TLS for the check (grpc)");
 
-    static final Key<String> SERVER_NAME = Key.optional(
+    public static final Key<String> SERVER_NAME = Key.optional(
             "server-name",
             ProbeTypes.hostName(),
             "as for the pool; else the endpoint's host name",
             "Name sent as SNI and verified against the certificate (tls, https, grpc)");
-    static final Key<FileRef> CA_FILE = Key.optional(
+    public static final Key<FileRef> CA_FILE = Key.optional(
             "ca-file",
             new FileType(),
             "as for the pool; else the JDK's trust store",
@@ -98,7 +98,7 @@ final class ProbeSpec {
 
     private ProbeSpec() {}
 
-    static Probe build(Values check) {
+    public static Probe build(Values check) {
         return switch (check.of(TYPE)) {
             case TCP -> new Probe.Tcp();
             case TLS -> new Probe.Tls(trust(check));

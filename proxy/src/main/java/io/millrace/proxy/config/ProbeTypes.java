@@ -23,7 +23,7 @@ public final class ProbeTypes {
 
     private ProbeTypes() {}
 
-    static ScalarType<InetAddress> address() {
+    public static ScalarType<InetAddress> address() {
         String expected = "an IP address such as 10.0.0.1, \"2001:db8::1\"";
         return Scalars.text(expected, 64, "[0-9A-Fa-f:.]+", text -> {
                     InetAddress address = IpLiteral.parseOrNull(text);

@@ -53,7 +53,7 @@ public final class Quantities {
     }
 
     /** A number such as {@code 5}, {@code +5}, {@code 5.0} or {@code 10_000}. */
-    static long whole(String text, String expected) throws Refused {
+    public static long whole(String text, String expected) throws Refused {
         if (!matches(WHOLE, text)) {
             throw new Refused("not a whole number", expected);
         }

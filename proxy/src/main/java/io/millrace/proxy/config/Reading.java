@@ -40,7 +40,7 @@ public final class Reading {
     private int values;
     private int maxValues = MAX_VALUES;
 
-    Reading(String file, Map<String, String> environment) {
+    public Reading(String file, Map<String, String> environment) {
         this.file = file;
         this.variables = new Variables(environment);
     }
@@ -77,7 +77,7 @@ public final class Reading {
         return folder == null ? Path.of(name) : folder.resolve(name);
     }
 
-    NamedNetworks networks() {
+    public NamedNetworks networks() {
         return networks;
     }
 
@@ -87,12 +87,12 @@ public final class Reading {
     }
 
     /** A spot in this file, for problems that are found after the reading. */
-    Origin origin(Spot spot) {
+    public Origin origin(Spot spot) {
         return new Origin(file, spot.line(), spot.column(), spot.path());
     }
 
     /** A problem with the file as a whole. */
-    void refuseFile(String message) {
+    public void refuseFile(String message) {
         add(new ConfigProblem(file, 0, 0, "", message));
     }
 
@@ -127,7 +127,7 @@ public final class Reading {
     }
 
     /** Runs a part of the reading whose values count against {@link FileLimits#nodes} and not against the usual limit. */
-    void withLargeLimit(Runnable part) {
+    public void withLargeLimit(Runnable part) {
         int outside = values;
         if (outside > MAX_VALUES) {
             return;
@@ -166,12 +166,12 @@ public final class Reading {
         return schemes.get(spot);
     }
 
-    boolean clean() {
+    public boolean clean() {
         return problems.isEmpty();
     }
 
     /** In the order of the file, with one last entry that counts those left out. */
-    List<ConfigProblem> problems() {
+    public List<ConfigProblem> problems() {
         List<ConfigProblem> sorted = new ArrayList<>(problems);
         sorted.sort(FILE_ORDER);
         if (leftOut > 0) {

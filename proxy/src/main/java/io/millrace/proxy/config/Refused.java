@@ -27,7 +27,7 @@ public final class Refused extends Exception {
     }
 
     /** A word that is not among the known ones; the nearest of them is part of the message. */
-    static Refused unknown(String what, Collection<String> known) {
+    public static Refused unknown(String what, Collection<String> known) {
         return new Refused("unknown " + what, listed(known), known, true);
     }
 
@@ -37,7 +37,7 @@ public final class Refused extends Exception {
     }
 
     /** The message for a user who wrote {@code value}. */
-    String message(String value) {
+    public String message(String value) {
         if (!shown) {
             return problem + " (expected: " + expected + ")";
         }

@@ -91,7 +91,7 @@ public record ScalarType<T>(String expected, Set<Tag> tags, Map<String, Object> 
     }
 
     /** The value of a text this program wrote itself. */
-    T ofText(String text) {
+    public T ofText(String text) {
         try {
             return parse.value(text);
         } catch (Refused refused) {

@@ -195,7 +195,7 @@ public final class Scalars {
         return ConfigSchema.anyOf(Keywords.schema(List.of(word)), other);
     }
 
-    static Map<String, Object> wholeSchema(long min, long max) {
+    public static Map<String, Object> wholeSchema(long min, long max) {
         return ConfigSchema.anyOf(integerSchema(min, max), pattern(Quantities.WHOLE_FORM));
     }
 
@@ -203,7 +203,7 @@ public final class Scalars {
         return Map.of("type", "integer", "minimum", min, "maximum", max);
     }
 
-    static Map<String, Object> pattern(String regex) {
+    public static Map<String, Object> pattern(String regex) {
         return Map.of("type", "string", "pattern", "^(?:" + regex + ")$");
     }
 }

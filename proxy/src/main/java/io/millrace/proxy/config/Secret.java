@@ -4,7 +4,7 @@ import java.util.Map;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /** A value that may be a secret, or hold one, so that nobody is shown it. */
-record Secret<T>(ValueType<T> type) implements ValueType<T> {
+public record Secret<T>(ValueType<T> type) implements ValueType<T> {
 
     @Override
     public T read(Node node, String path, Reading reading) {

@@ -44,7 +44,7 @@ public record SecretHeaders(Map<String, String> byName) {
     }
 
     /** Parses a file whose lines are {@code Name: value}, a list as for {@link #ofList}, or a comment. */
-    static SecretHeaders ofFile(String text) {
+    public static SecretHeaders ofFile(String text) {
         Map<String, String> headers = new HashMap<>();
         List<String> lines = text.lines().map(String::strip).toList();
         for (int i = 0; i < lines.size(); i++) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -39,6 +40,11 @@ public final class Section implements ValueType<Values> {
         this.defaults = defaults;
         this.schemaRules = schemaRules;
         keys.forEach(key -> byName.put(key.name(), key));
+    }
+
+    /** The keys of a core section, with those of the features between {@code first} and {@code last}. */
+    static List<Key<?>> join(List<Key<?>> first, FeatureSpec.Place place, List<Key<?>> last) {
+        return Stream.of(first.stream(), FeatureSpec.allKeys(place), last.stream()).flatMap(keys -> keys).toList();
     }
 
     /** This section with defaults that follow other values. The rules apply in order. */

@@ -20,6 +20,11 @@ public interface ValueType<T> {
         return null;
     }
 
+    /** Whether the value is always a mapping of the keys of {@link #section}. */
+    default boolean isSection() {
+        return this instanceof Section;
+    }
+
     /** What stands between the name of a key and the keys inside its value in a path without numbers. */
     default String pathSuffix() {
         return "";

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The values of a section by key; what the file does not say is the key's default. */
 public final class Values {
-    static final Values NONE = new Values(Map.of());
+    public static final Values NONE = new Values(Map.of());
 
     private final Map<String, Located<?>> byName;
     /** Defaults that follow another value of this section, by the name of their key. */
@@ -50,7 +50,7 @@ public final class Values {
     }
 
     /** A copy in which {@code key} has {@code value}. */
-    <T> Values with(Key<T> key, Located<T> value) {
+    public <T> Values with(Key<T> key, Located<T> value) {
         Map<String, Located<?>> copy = new HashMap<>(byName);
         copy.put(key.name(), value);
         return new Values(copy, defaults, switchedOff);

@@ -8,21 +8,21 @@ import org.snakeyaml.engine.v2.nodes.Node;
 
 /** The key {@code via} of a zone or pool. One name or a list of names is short for {@code primary}. */
 @NullMarked
-final class ViaSpec implements ValueType<Values> {
+public final class ViaSpec implements ValueType<Values> {
     private static final int MAX_LINKS = 16;
 
-    static final Key<List<Located<String>>> PRIMARY =
+    public static final Key<List<Located<String>>> PRIMARY =
             Key.required("primary", names(1), "Links that share new connections by bandwidth");
-    static final Key<List<Located<String>>> BACKUP =
+    public static final Key<List<Located<String>>> BACKUP =
             Key.optional("backup", names(0), "none", "Links that are used only when no primary link works");
     private static final Section SECTION = new Section(List.of(PRIMARY, BACKUP));
 
-    static final Key<Values> OF_ZONE = Key.optional(
+    public static final Key<Values> OF_ZONE = Key.optional(
             "via",
             new ViaSpec(),
             "the pool's via",
             "Links to the zone's endpoints: one name, a list of primary links, or a mapping of these keys");
-    static final Key<Values> OF_POOL = Key.optional(
+    public static final Key<Values> OF_POOL = Key.optional(
             "via", new ViaSpec(), "the default routes", "Links for endpoints, and for zones without their own via");
 
     private ViaSpec() {}
@@ -32,7 +32,7 @@ final class ViaSpec implements ValueType<Values> {
     }
 
     /** The setting that applies to a zone; null if there is none or it was refused. */
-    static @Nullable Values of(Values pool, Values zone) {
+    public static @Nullable Values of(Values pool, Values zone) {
         return zone.says(OF_ZONE) ? zone.of(OF_ZONE) : pool.of(OF_POOL);
     }
 

@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Reads a {@link Workload}: a mapping of measures, or one measure such as {@code 5000/s} or {@code 1Gbit}. */
 @NullMarked
-final class WorkloadType implements ValueType<Workload> {
+public final class WorkloadType implements ValueType<Workload> {
     private static final double MAX = 1e9;
     private static final String NUMBER = "([0-9]{1,12}(?:\\.[0-9]{1,6})?|[0-9]{1,3}(?:_[0-9]{3}){1,3})([kKM]?)";
     private static final String RATE_FORM =
@@ -40,7 +40,7 @@ final class WorkloadType implements ValueType<Workload> {
     private final ScalarType<Workload> scalar;
 
     /** A demand may be 0. A capacity may not. */
-    WorkloadType(boolean zeroAllowed) {
+    public WorkloadType(boolean zeroAllowed) {
         this.zeroAllowed = zeroAllowed;
         requests = Key.optional(
                 "requests",

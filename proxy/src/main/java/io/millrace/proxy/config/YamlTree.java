@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
  * <p>Limits: nesting of {@value #MAX_DEPTH} and {@link FileLimits#nodes} nodes; parsing stops there, so neither the
  * stack nor the heap grows with what is behind. Aliases are references to one node and cost nothing here.
  */
-final class YamlTree {
+public final class YamlTree {
     static final int MAX_DEPTH = 32;
 
     /** The library copies what it holds of a long word each time it reads on, so it had better read much at a time. */
@@ -47,7 +47,7 @@ final class YamlTree {
     }
 
     /** The same for another kind of file. The message for an empty one names the keys of {@code expected}. */
-    static Node parseOrNull(String text, Section expected, Reading reading) {
+    public static Node parseOrNull(String text, Section expected, Reading reading) {
         try {
             BoundedParser parser = parser(text);
             Node root = onlyDocumentOrNull(new CompactComposer(SETTINGS, parser), expected, reading);
@@ -82,8 +82,9 @@ final class YamlTree {
     }
 
     private static BoundedParser parser(String text) {
-        // Only the gtm section can use more values, so a file without it stops early.
-        int maxNodes = text.contains(ConfigSpec.GTM.name()) ? FileLimits.nodes() : Reading.MAX_VALUES;
+        // Only a standalone section can use more values, so a file without one stops early.
+        boolean large = ConfigSpec.STANDALONE.stream().anyMatch(key -> text.contains(key.name()));
+        int maxNodes = large ? FileLimits.nodes() : Reading.MAX_VALUES;
         return new BoundedParser(new ParserImpl(SETTINGS, new BoundedText(text).stream), maxNodes);
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.config.VirtualAddresses;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.HaConfig;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeConditions;
@@ -48,20 +48,20 @@ final class AddressTracking {
     }
 
     /** The same on all nodes that serve the same addresses; 0 for none. */
-    static long hash(HaConfig ha) {
-        return ha.addresses().stream()
-                .mapToLong(address -> Mix.name(IpLiteral.text(address.ip())))
+    static long hash(VirtualAddresses ha) {
+        return ha.ips().stream()
+                .mapToLong(ip -> Mix.name(IpLiteral.text(ip)))
                 .sum();
     }
 
-    private static List<Pool> tracked(HaConfig ha, Collection<Pool> pools) {
+    private static List<Pool> tracked(VirtualAddresses ha, Collection<Pool> pools) {
         List<String> track = ha.track();
         return pools.stream()
                 .filter(pool -> track == null || track.contains(pool.name()))
                 .toList();
     }
 
-    private Map<String, NodeCondition> partners(HaConfig ha) {
+    private Map<String, NodeCondition> partners(VirtualAddresses ha) {
         Map<String, NodeCondition> partners = new TreeMap<>(peers.current());
         long addresses = hash(ha);
         partners.values().removeIf(peer -> !peer.settled() || peer.addresses() != addresses);
@@ -69,7 +69,7 @@ final class AddressTracking {
     }
 
     /** Checks the tracked pools that a peer lacks. Returns those that have passed a check since, by their IDs. */
-    Set<Long> confirm(HaConfig ha, Collection<Pool> pools) {
+    Set<Long> confirm(VirtualAddresses ha, Collection<Pool> pools) {
         Collection<NodeCondition> partners = partners(ha).values();
         Set<String> doubted = tracked(ha, pools).stream()
                 .map(Pool::name)
@@ -84,7 +84,7 @@ final class AddressTracking {
      * that it has itself, so two nodes never yield to each other.
      */
     @Nullable
-    String reason(HaConfig ha, Collection<Pool> pools, long nowNanos) {
+    String reason(VirtualAddresses ha, Collection<Pool> pools, long nowNanos) {
         Set<String> lacking = restarts.lacking();
         List<Pool> tracked = tracked(ha, pools);
         Map<String, NodeCondition> partners = partners(ha);

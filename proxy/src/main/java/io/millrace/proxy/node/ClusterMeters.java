@@ -1,6 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.control.Registration;
 import io.millrace.sessionsync.engine.EngineState;
 import io.millrace.sessionsync.replicate.ReplicaState;
 import io.millrace.sessionsync.replicate.ReplicaState.PeerState;

@@ -1,6 +1,9 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.ConfigChangeException;
+import java.util.Objects;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.NodePart;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
@@ -24,10 +27,15 @@ final class ConfigChange implements AutoCloseable {
         return next;
     }
 
-    <T> T prepare(NodePart<T> part) throws NodeReloadException {
+    void add(NodePart<?> part) throws ConfigChangeException {
+        pending.addLast(part.prepare(next));
+    }
+
+    /** Adds a part whose value other parts need. */
+    <T> T prepare(NodePart<T> part) throws ConfigChangeException {
         NodePart.Prepared<T> prepared = part.prepare(next);
         pending.addLast(prepared);
-        return prepared.value();
+        return Objects.requireNonNull(prepared.value());
     }
 
     /** Commits the parts in the order in which they were prepared. */

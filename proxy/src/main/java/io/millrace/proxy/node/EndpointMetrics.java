@@ -3,6 +3,7 @@ package io.millrace.proxy.node;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.stats.tally.Phase;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.node;
 
-import static io.millrace.proxy.node.Registration.label;
+import static io.millrace.proxy.control.Registration.label;
 
 import io.micrometer.core.instrument.Tags;
 import io.millrace.healthcheck.AdminState;
@@ -17,6 +17,7 @@ import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.tally.Phase;
 import java.util.function.ToDoubleFunction;

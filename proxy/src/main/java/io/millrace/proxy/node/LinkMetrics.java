@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.control.Registration;
 import io.millrace.sessionsync.gossip.PeerLink;
 import java.util.ArrayList;
 import java.util.List;

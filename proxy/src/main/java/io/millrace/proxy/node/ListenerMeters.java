@@ -1,9 +1,10 @@
 package io.millrace.proxy.node;
 
-import static io.millrace.proxy.node.Registration.label;
+import static io.millrace.proxy.control.Registration.label;
 
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.http.HttpCounters;

@@ -9,7 +9,6 @@ import io.millrace.proxy.config.HttpTimeouts;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.config.TracingConfig;
 import io.millrace.proxy.config.UdpConfig;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Networks;
@@ -24,6 +23,7 @@ import io.millrace.proxy.traffic.listener.EntranceSettings;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
 import io.millrace.proxy.traffic.listener.ServerNames;
+import java.util.Objects;
 
 /** What each listener does, as of one configuration. Threading: immutable. */
 record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
@@ -100,10 +100,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     }
 
     private Tracing tracingOrNull(ListenerConfig listener) {
-        TracingConfig tracing = config.tracing();
-        return tracing == null
-                ? null
-                : new Tracing(listener.name(), tracing.sampledPart(), tracing.spans() == null ? null : told.spans());
+        return told.tracers().stream().map(source -> source.tracing(config, listener.name())).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
     private static Http2Settings http2(Http2Config config) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.MemoryBudget;
 import io.millrace.proxy.net.loop.ShedKind;
 import org.jspecify.annotations.NullMarked;

@@ -10,13 +10,19 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.feature.drill.Drills;
-import io.millrace.proxy.feature.drill.report.DrillReports;
-import io.millrace.proxy.feature.otlp.Collectors;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.Handover;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.egress.Links;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
@@ -28,11 +34,13 @@ import io.millrace.proxy.traffic.listener.Admission;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.table.SessionTable;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,16 +64,14 @@ public final class Node {
     private final NodeHealth health;
     private final HostNames hostNames;
     private final NodeDecisions decisions;
-    private final NodeDrillReports drillReports;
     private final NodeTls tls;
     private final NodeLogs logs;
     private final NodeListeners listeners;
-    private final NodeLinks links;
-    private final NodeGtm gtm;
     private final NodeSessions sessions;
-    private final Collectors collectors;
     private final NodeMeters nodeMeters;
-    private final NodeCapacity capacity;
+    /** Set once, as soon as the rest of the node is constructed. */
+    private NodeFeatures features;
+
     private volatile Snapshot snapshot;
     private volatile InForce inForce;
 
@@ -102,34 +108,20 @@ public final class Node {
         workers.watchFrom(health.wire().loop());
         hostNames = new HostNames(health, () -> this.snapshot.pools().all(), Seeds.next(), this::putAddressesInForce);
         decisions = new NodeDecisions(config, health);
-        drillReports = new NodeDrillReports(this, config, decisions);
-        tls = new NodeTls(health);
-        logs = new NodeLogs(count);
-        links = new NodeLinks(workers.all());
-        health.links().attach(links.links());
+        tls = new NodeTls(next -> Stream.concat(health.fromFiles(next).stream(), this.features.collect(part -> part.watchedFiles(next)).stream()).toList());
+        logs = new NodeLogs(count, next -> this.features.collect(part -> part.logs(next)));
         listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener());
-        gtm = new NodeGtm(
-                health,
-                decisions,
-                logs::preparedQueryLog,
-                count,
-                transport.transport(),
-                Descriptors.probes(freeDescriptors));
         sessions = new NodeSessions(node.name(), count);
-        collectors = new Collectors(node.name(), this::meters);
-        capacity = new NodeCapacity(this, new Registration(meters));
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
         nodeMeters.add(sessions::addMeters);
-        nodeMeters.add(decisions::addMeters);
-        nodeMeters.add(drillReports::addMeters);
-        nodeMeters.add(collected -> NodeMeters.addCollectors(collected, collectors));
+        nodeMeters.add(metrics -> NodeMeters.addState(metrics, decisions));
         snapshot = new Snapshot(
                 config,
                 Pools.none(count, Seeds.next()),
                 TlsSetup.NONE,
-                new Told(Map.of(), RouteTallies.NONE, collectors.spans()),
+                new Told(Map.of(), RouteTallies.NONE, List.of()),
                 Map.of());
         inForce = new InForce(config, List.of(), List.of());
     }
@@ -147,20 +139,19 @@ public final class Node {
     public static Node start(Config config, Consumer<Node> waits) throws NodeStartException {
         Transport.Choice transport = choose(config.node().transport());
         Node node = new Node(config, transport);
+        node.features = new NodeFeatures(node, node.logs, Descriptors.probes(node.freeDescriptors));
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
-            change.prepare(node.drillReports);
-            change.prepare(node.decisions);
+            node.features.all().forEach(FeaturePart::open);
+            node.openDecisions();
             node.joinCluster(config, material.tls(), waits);
             node.apply(change, material, accessLogs);
-        } catch (NodeReloadException e) {
+        } catch (ConfigChangeException e) {
             node.closeParts();
-            throw e.problems().isEmpty()
-                    ? new NodeStartException(e.getMessage())
-                    : new NodeStartException(e.problems());
+            throw new NodeStartException(e);
         }
-        node.capacity.start();
+        node.features.all().forEach(FeaturePart::onStarted);
         node.stage = Stage.SERVING;
         LifecycleLog.resources(
                 config.node().name(),
@@ -199,9 +190,9 @@ public final class Node {
         long beganNanos = NanoClock.now();
         Config before = snapshot.config();
         try (ConfigChange change = new ConfigChange(next)) {
-            change.prepare(drillReports);
-            change.prepare(decisions);
             apply(change, change.prepare(tls), change.prepare(logs));
+        } catch (ConfigChangeException e) {
+            throw new NodeReloadException(e);
         }
         LifecycleLog.reloaded(before, next, NanoClock.now() - beganNanos);
         NodeCluster.reload(cluster, next, snapshot.tls().cluster());
@@ -216,10 +207,11 @@ public final class Node {
 
     /** Prepares the remaining parts, then switches to the new configuration. Nothing after the last prepare fails. */
     private synchronized void apply(ConfigChange change, NodeTls.Material material, Map<String, AccessLog> accessLogs)
-            throws NodeReloadException {
-        change.prepare(links);
-        change.prepare(listeners);
-        change.prepare(gtm);
+            throws ConfigChangeException {
+        change.add(listeners);
+        for (FeaturePart part : features.all()) {
+            change.add(part);
+        }
         // Must stay last: session tables that it drops cannot be restored.
         Sessions nextSessions = change.prepare(sessions);
 
@@ -229,15 +221,13 @@ public final class Node {
         poolsInForce = hostNames.apply(next);
         Pools nextPools = before.pools()
                 .next(poolsInForce, next.node().zone(), material.tls().pools(), material.cookieSecrets(), nextSessions);
-        links.attach(next, nextPools);
         watchHealth(next, nextPools);
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
-        collectors.apply(
-                next.metersTo(), next.tracing() == null ? null : next.tracing().spans());
-        Told told = new Told(accessLogs, before.told().tallies().next(next), collectors.spans());
+        Told told = new Told(accessLogs, before.told().tallies().next(next), features.parts(TraceSource.class));
         snapshot = Snapshot.of(next, nextPools, material.tls(), told);
+        decisions.onConfig(next);
         change.commit();
         retire(before.pools().missingIn(nextPools));
         sessions.forget(Departures.between(poolsBefore, next.pools()));
@@ -255,7 +245,6 @@ public final class Node {
         poolsInForce = next;
         Pools nextPools =
                 before.pools().next(next, config.node().zone(), before.tls().pools());
-        links.attach(config, nextPools);
         watchHealth(config, nextPools);
         snapshot = Snapshot.of(config, nextPools, before.tls(), before.told());
         listeners.refreshSettings();
@@ -264,6 +253,7 @@ public final class Node {
     }
 
     private void watchHealth(Config config, Pools pools) {
+        features.all().forEach(part -> part.onPools(config, pools));
         health.apply(pools.all(), config.alarms());
         if (recovery != null) {
             recovery.onPools(config, pools.all());
@@ -272,7 +262,7 @@ public final class Node {
 
     /** Makes the metrics and the admin API show the current snapshot. */
     private void publish() {
-        nodeMeters.update(admission, listeners.byName(), snapshot, logs.active(), sessions.present(), gtm.active());
+        nodeMeters.update(admission, listeners.byName(), snapshot, logs.active(), sessions.present(), features.all());
         Config config = snapshot.config();
         List<InForce.BoundListener> bound = config.listeners().stream()
                 .map(each ->
@@ -359,14 +349,14 @@ public final class Node {
         return health;
     }
 
-    /** The links to backends. Threading: any thread. */
-    public Links links() {
-        return links.links();
+    /** The node as its features see it, with their parts. */
+    public NodeContext context() {
+        return features;
     }
 
-    /** Peak demand, and what would happen if something were lost. Threading: any thread but a worker. */
-    public NodeCapacity capacity() {
-        return capacity;
+    /** What moves traffic away before a {@link #stop}. */
+    public Handover handover() {
+        return new Handover(inForce.config().node(), features.parts(Handover.Steps.class), this::announceStop);
     }
 
     Workers workers() {
@@ -378,33 +368,32 @@ public final class Node {
         return decisions;
     }
 
-    /** The running drill. Threading: any thread but a worker. */
-    public Drills drills() {
-        return decisions.drills();
-    }
-
-    /** The measurements and reports of drills. Threading: any thread but a worker. */
-    public DrillReports drillReports() {
-        return drillReports.reports();
-    }
-
     /** The event loops, for tests that wait until each has looked at its sockets. */
     List<EventLoop> loops() {
         return workers.all().stream().map(Worker::loop).toList();
     }
 
+    private void openDecisions() throws ConfigChangeException {
+        try {
+            decisions.store().open();
+        } catch (IOException e) {
+            throw new ConfigChangeException(e.getMessage());
+        }
+    }
+
     /** Takes no client before the sessions and overrides of a cluster are here. An address that is in use is reported at once. */
-    private void joinCluster(Config config, TlsSetup setup, Consumer<Node> waits) throws NodeReloadException {
+    private void joinCluster(Config config, TlsSetup setup, Consumer<Node> waits) throws ConfigChangeException {
         try {
             cluster = NodeCluster.startOrNull(config, setup.cluster(), workers.all());
         } catch (EngineException e) {
-            throw new NodeReloadException(e.getMessage());
+            throw new ConfigChangeException(e.getMessage());
         }
         if (cluster == null) {
             return;
         }
         recovery = new Recovery(
                 decisions,
+                features.all().stream().map(FeaturePart::recovery).toList(),
                 health,
                 workers.all(),
                 cluster.thread().replica(),
@@ -425,11 +414,6 @@ public final class Node {
     /** TLS of the listener of the administration; null for none. Threading: any thread. */
     public ServerTls adminTlsOrNull() {
         return snapshot.tls().admin();
-    }
-
-    /** The traffic manager, null when there is none. Threading: any thread. */
-    public ActiveGtm gtmOrNull() {
-        return gtm.active();
     }
 
     /** The cluster, null when there is none. Threading: any thread. */
@@ -477,11 +461,9 @@ public final class Node {
 
     /** The cluster closes after the workers, so that the peers receive the sessions of the last connections. */
     private void closeParts() {
-        capacity.close();
-        drillReports.close();
+        features.close();
         listeners.close();
         retire(snapshot.pools().endpoints());
-        gtm.close();
         tls.close();
         hostNames.close();
         decisions.close();
@@ -491,7 +473,7 @@ public final class Node {
         if (cluster != null) {
             cluster.close();
         }
-        collectors.close();
+        features.all().forEach(FeaturePart::onStopped);
         logs.close();
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.proxy.config.DetectionProfile;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.QuickRetransmission;
 import io.millrace.proxy.net.tls.ClusterTls;

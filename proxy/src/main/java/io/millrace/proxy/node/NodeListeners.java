@@ -1,10 +1,12 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.HaConfig;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Workers;
@@ -65,7 +67,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
 
     /** Binds the new addresses. Their connections wait in the kernel until the commit. */
     @Override
-    public Prepared<Map<String, Listener>> prepare(Config next) throws NodeReloadException {
+    public Prepared<Map<String, Listener>> prepare(Config next) throws ConfigChangeException {
         Map<String, Listener> nextListeners = new LinkedHashMap<>();
         Map<BindKey, Binding> nextBindings = new LinkedHashMap<>();
         List<BoundSocket> opened = new ArrayList<>();
@@ -77,13 +79,13 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                 for (int index = 0; index < config.binds().size(); index++) {
                     BindKey key = BindKey.of(config, index);
                     Binding kept = bindings.get(key);
-                    BoundSocket socket = kept == null ? open(key, owner, config, next.ha(), opened) : kept.socket();
+                    BoundSocket socket = kept == null ? open(key, owner, config, next.virtualAddresses(), opened) : kept.socket();
                     nextBindings.put(key, new Binding(socket, owner, config));
                 }
             }
         } catch (BindException e) {
             abort.run();
-            throw new NodeReloadException(e.getMessage());
+            throw new ConfigChangeException(e.getMessage());
         }
         return new Prepared<>(nextListeners, () -> commit(nextListeners, nextBindings), abort);
     }
@@ -95,7 +97,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                 : new Listener(config.name(), config.protocol(), settings, admission, httpWorkers);
     }
 
-    private BoundSocket open(BindKey key, Listener owner, ListenerConfig config, HaConfig ha, List<BoundSocket> opened)
+    private BoundSocket open(BindKey key, Listener owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
             throws BindException {
         boolean portIsOurs = Stream.concat(sockets().stream(), opened.stream())
                 .anyMatch(socket -> socket.datagrams() == key.datagrams()

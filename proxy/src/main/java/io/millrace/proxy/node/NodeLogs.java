@@ -1,10 +1,11 @@
 package io.millrace.proxy.node;
 
-import io.millrace.gtm.server.QueryLog;
+import java.util.function.Function;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
-import io.millrace.proxy.config.GtmConfig;
+import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import io.millrace.proxy.traffic.accesslog.LineSinks;
@@ -15,36 +16,34 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The access logs of a node, by listener name, and its DNS query log. */
+/** The access logs of a node, by listener name, and the logs of its features. */
 @NullMarked
 final class NodeLogs implements NodePart<Map<String, AccessLog>> {
 
     private final LineSinks sinks;
-    private @Nullable QueryLog preparedQueryLog;
+    private final Function<Config, List<AccessLogConfig>> further;
+    private LineSinks.Opened prepared = LineSinks.Opened.NONE;
 
-    NodeLogs(int workers) {
+    NodeLogs(int workers, Function<Config, List<AccessLogConfig>> further) {
+        this.further = further;
         sinks = new LineSinks(workers);
     }
 
     @Override
-    public Prepared<Map<String, AccessLog>> prepare(Config next) throws NodeReloadException {
+    public Prepared<Map<String, AccessLog>> prepare(Config next) throws ConfigChangeException {
         List<ConfigProblem> problems = new ArrayList<>();
-        GtmConfig gtm = next.gtm();
-        AccessLogConfig queryLog = gtm == null ? null : gtm.server().queryLog();
-        LineSinks.Opened opened =
-                sinks.open(next.listeners(), queryLog, next.node().name(), problems);
+        LineSinks.Opened opened = sinks.open(next.listeners(), further.apply(next), next.node().name(), problems);
         if (!problems.isEmpty()) {
             sinks.abandon(opened);
-            throw new NodeReloadException(problems);
+            throw new ConfigChangeException(problems);
         }
-        preparedQueryLog = opened.queryLogOrNull(queryLog);
+        prepared = opened;
         return new Prepared<>(opened.logs(), () -> sinks.adopt(opened), () -> sinks.abandon(opened));
     }
 
-    /** The query log of the configuration that was prepared last. */
-    @Nullable
-    QueryLog preparedQueryLog() {
-        return preparedQueryLog;
+    /** A feature's log in the configuration that was prepared last. */
+    LineSink prepared(AccessLogConfig log) {
+        return prepared.sink(log);
     }
 
     Collection<LineSink> active() {

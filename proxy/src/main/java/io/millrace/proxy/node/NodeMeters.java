@@ -1,5 +1,7 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.control.FeaturePart;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -8,8 +10,7 @@ import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.feature.otlp.CallCounters;
-import io.millrace.proxy.feature.otlp.Collectors;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.Lifetime;
@@ -60,7 +61,7 @@ final class NodeMeters {
             Snapshot snapshot,
             Collection<LineSink> logs,
             Map<String, List<SessionTable>> sessions,
-            ActiveGtm gtmOrNull) {
+            List<FeaturePart> features) {
         Map<Object, Consumer<Registration>> wanted = new LinkedHashMap<>();
         want(wanted, admission, meters -> addAdmission(meters, admission));
         want(wanted, health, health::addDecisions);
@@ -92,11 +93,7 @@ final class NodeMeters {
         endpoints.update(snapshot.pools().all());
         sessions.forEach((pool, tables) ->
                 tables.forEach(table -> want(wanted, table, meters -> addSessions(meters, pool, table))));
-        wanted.putAll(LinkHealthMetrics.of(decided.links()));
-        if (gtmOrNull != null) {
-            wanted.putAll(GtmMetrics.of(gtmOrNull));
-        }
-        wanted.putAll(EgressMetrics.of(Objects.requireNonNull(decided.links().registry())));
+        features.forEach(feature -> wanted.putAll(feature.metrics()));
         metersOf.entrySet().removeIf(entry -> {
             boolean gone = !wanted.containsKey(entry.getKey());
             if (gone) {
@@ -134,22 +131,13 @@ final class NodeMeters {
         return registration.meters();
     }
 
-    /** Of collectors, where there are any. */
-    static void addCollectors(Registration meters, Collectors collectors) {
-        addCalls(meters, "meters", collectors.metersCalls());
-        addCalls(meters, "spans", collectors.spansCalls());
-        meters.counter(
-                "millrace.spans.dropped",
-                "Sampled spans that were not exported",
+    static void addState(Registration meters, NodeDecisions decisions) {
+        meters.gauge(
+                "millrace.state.problems",
+                "Problems with node.state-dir: it cannot be written, or its file was set aside at the start",
                 Tags.empty(),
-                collectors.spans().dropped());
-    }
-
-    private static void addCalls(Registration meters, String of, CallCounters calls) {
-        String meaning = "Export requests to OTLP collectors";
-        Tags tags = Tags.of("of", of);
-        meters.counter("millrace.otlp.calls", meaning, tags.and("result", "ok"), calls.taken());
-        meters.counter("millrace.otlp.calls", meaning, tags.and("result", "failed"), calls.failed());
+                decisions,
+                of -> of.directory() == null ? 0 : of.directory().problems().size());
     }
 
     private static void addAdmission(Registration meters, Admission admission) {

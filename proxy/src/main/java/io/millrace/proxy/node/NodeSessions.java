@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.ConfigChangeException;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.session.HashSecret;
@@ -8,7 +9,10 @@ import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.control.NodePart;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.engine.ReplicaThread;
@@ -50,11 +54,11 @@ final class NodeSessions implements NodePart<Sessions> {
 
     /** Switches the tables at once, which an abort cannot undo: this part must be prepared last. */
     @Override
-    public Prepared<Sessions> prepare(Config next) throws NodeReloadException {
+    public Prepared<Sessions> prepare(Config next) throws ConfigChangeException {
         try {
             return new Prepared<>(apply(next.pools()), () -> {}, () -> {});
         } catch (EngineException e) {
-            throw new NodeReloadException(e.getMessage());
+            throw new ConfigChangeException(e.getMessage());
         }
     }
 

@@ -1,8 +1,11 @@
 package io.millrace.proxy.node;
 
+import java.util.function.Function;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.Loading;
@@ -23,21 +26,22 @@ final class NodeTls implements NodePart<NodeTls.Material> {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final CertificateWatch watch = new CertificateWatch();
-    private final NodeHealth health;
+    private final Function<Config, List<FromFiles>> further;
     private TlsSetup active = TlsSetup.NONE;
     private List<FromFiles> watched = List.of();
 
-    NodeTls(NodeHealth health) {
-        this.health = health;
+    /** @param further the files of health checks and features, which are watched too */
+    NodeTls(Function<Config, List<FromFiles>> further) {
+        this.further = further;
     }
 
     @Override
-    public Prepared<Material> prepare(Config next) throws NodeReloadException {
+    public Prepared<Material> prepare(Config next) throws ConfigChangeException {
         Loading loading = new Loading();
         TlsSetup tls = TlsSetup.load(next, active, loading);
         Map<String, Secrets> secrets = CookieSecrets.load(next, loading);
         if (!loading.problems().isEmpty()) {
-            throw new NodeReloadException(loading.problems());
+            throw new ConfigChangeException(loading.problems());
         }
         return new Prepared<>(new Material(tls, secrets), () -> commit(next, tls, loading), () -> {});
     }
@@ -47,7 +51,7 @@ final class NodeTls implements NodePart<NodeTls.Material> {
         tls.log(active);
         active = tls;
         watched = new ArrayList<>(tls.fromFiles());
-        watched.addAll(health.fromFiles(next));
+        watched.addAll(further.apply(next));
         reread();
     }
 

@@ -1,12 +1,13 @@
 package io.millrace.proxy.node;
 
-import static io.millrace.proxy.node.Registration.label;
+import static io.millrace.proxy.control.Registration.label;
 
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.backend.pool.AffinityCounters;
 import io.millrace.proxy.backend.pool.EndpointLimiter;
 import io.millrace.proxy.backend.pool.FailureCounts;
 import io.millrace.proxy.backend.pool.PoolCounters;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;

@@ -10,6 +10,7 @@ import io.millrace.proxy.backend.health.Silence;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.decision.NodeCondition;
+import io.millrace.proxy.control.decision.NodeDecisions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

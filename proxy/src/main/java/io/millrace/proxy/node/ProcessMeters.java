@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.BufferMemory;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;

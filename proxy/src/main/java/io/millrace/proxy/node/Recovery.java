@@ -1,7 +1,11 @@
 package io.millrace.proxy.node;
 
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import io.millrace.healthcheck.schedule.Check;
+import io.millrace.proxy.control.RecoveryPart;
+import io.millrace.proxy.config.VirtualAddresses;
 import io.micrometer.core.instrument.Tags;
-import io.millrace.gtm.model.PoolAddress;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.health.Reachability;
@@ -11,12 +15,11 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DetectionProfile;
-import io.millrace.proxy.config.GtmConfig;
-import io.millrace.proxy.config.HaConfig;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeCondition.State;
-import io.millrace.proxy.feature.drill.Drill;
+import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.replicate.Replica;
@@ -71,6 +74,7 @@ public final class Recovery {
     private record Active(Config config, Collection<Pool> pools) {}
 
     private final NodeDecisions decisions;
+    private final List<RecoveryPart> parts;
     private final Decisions store;
     private final NodeHealth health;
     private final List<Worker> workers;
@@ -101,12 +105,14 @@ public final class Recovery {
 
     Recovery(
             NodeDecisions decisions,
+            List<RecoveryPart> parts,
             NodeHealth health,
             List<Worker> workers,
             Replica replica,
             ClusterConfig cluster,
             BooleanSupplier serving) {
         this.decisions = decisions;
+        this.parts = parts;
         this.store = decisions.store();
         this.health = health;
         this.workers = workers;
@@ -120,13 +126,17 @@ public final class Recovery {
 
     /** Why the node should get no clients although it serves; null if it should. */
     public @Nullable String problem() {
-        Drill drill = decisions.drills().running();
-        if (drill != null && decisions.drills().failsThisNode()) {
-            return "drill " + drill.plan().name() + " has failed this node";
+        String withdrawal = withdrawal();
+        if (withdrawal != null) {
+            return withdrawal;
         }
         Active now = active;
-        String problem = now != null && now.config().ha().neverYields() ? null : phase.problem;
+        String problem = now != null && now.config().virtualAddresses().neverYields() ? null : phase.problem;
         return problem != null ? problem : yielding;
+    }
+
+    private @Nullable String withdrawal() {
+        return parts.stream().map(RecoveryPart::withdrawal).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
     void addMeters(Registration meters) {
@@ -149,7 +159,9 @@ public final class Recovery {
         boolean first = active == null;
         List<Pool> copy = List.copyOf(pools);
         Reachability reachability = health.reachability();
-        reachability.watch(Witnesses.of(config, copy, reachability::isLocal), this::wake);
+        Map<String, List<Check>> further = new LinkedHashMap<>();
+        parts.forEach(part -> further.putAll(part.checks(config)));
+        reachability.watch(Witnesses.of(config, copy, further, reachability::isLocal), this::wake);
         active = new Active(config, copy);
         if (first) {
             decisions.peers().listen(this::wake);
@@ -227,20 +239,17 @@ public final class Recovery {
     }
 
     private boolean hasLocalEndpoint(Active now) {
-        List<String> track = now.config().ha().track();
+        List<String> track = now.config().virtualAddresses().track();
         if (track != null && !track.isEmpty()) {
             return now.pools().stream()
                     .filter(pool -> track.contains(pool.name()))
                     .anyMatch(restarts::hasLocalEndpoint);
         }
-        GtmConfig gtm = now.config().gtm();
         return now.pools().stream().anyMatch(restarts::hasLocalEndpoint)
-                || (gtm != null
-                        && gtm.traffic().pools().stream()
-                                .flatMap(pool -> pool.addresses().stream())
-                                .map(PoolAddress::ip)
-                                .filter(ip -> ip != null && !now.config().ha().isVirtual(ip))
-                                .anyMatch(health.reachability()::isLocal));
+                || parts.stream()
+                        .flatMap(part -> part.servers(now.config()).stream())
+                        .filter(ip -> !now.config().virtualAddresses().isVirtual(ip))
+                        .anyMatch(health.reachability()::isLocal);
     }
 
     private boolean lostPeersAround(long silentSinceNanos) {
@@ -262,7 +271,7 @@ public final class Recovery {
     }
 
     private void track(Active now, long nowNanos) {
-        String reason = tracking.reason(now.config().ha(), now.pools(), nowNanos);
+        String reason = tracking.reason(now.config().virtualAddresses(), now.pools(), nowNanos);
         if (reason != null && yielding == null) {
             LOG.warn("this node is not ready, so that a peer serves the virtual addresses: {}", reason);
         } else if (reason == null && yielding != null) {
@@ -276,7 +285,7 @@ public final class Recovery {
         State state;
         if (!hasServed || phase != Phase.CONNECTED) {
             state = State.UNSETTLED;
-        } else if (!serving.getAsBoolean() || decisions.drills().failsThisNode()) {
+        } else if (!serving.getAsBoolean() || withdrawal() != null) {
             state = State.WITHDRAWN;
         } else {
             state = yielding == null ? State.READY : State.YIELDING;
@@ -291,15 +300,17 @@ public final class Recovery {
                 .holds()
                 .forPeers(health.failbacks())
                 .forEach((pool, tiers) -> shared.put(NodeCondition.id(pool), tiers));
-        HaConfig ha = now.config().ha();
+        VirtualAddresses ha = now.config().virtualAddresses();
+        Map<Long, NodeCondition.PolicyHold> holds = new HashMap<>();
+        parts.forEach(part -> holds.putAll(part.holds()));
         decisions
                 .peers()
                 .publish(new NodeCondition(
                         state,
                         AddressTracking.hash(ha),
                         served,
-                        tracking.confirm(now.config().ha(), now.pools()),
+                        tracking.confirm(now.config().virtualAddresses(), now.pools()),
                         shared,
-                        decisions.trafficHolds().review()));
+                        holds));
     }
 }

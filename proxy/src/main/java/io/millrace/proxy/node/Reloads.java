@@ -5,8 +5,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.client.Problems;
+import io.millrace.proxy.control.report.ReloadResult;
+import io.millrace.proxy.control.report.ReloadResult.Outcome;
 import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.node.ReloadResult.Outcome;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
@@ -96,7 +99,7 @@ public final class Reloads {
             running = next;
             ok.increment();
             return result(Outcome.OK, List.of());
-        } catch (NodeReloadException refused) {
+        } catch (ConfigChangeException refused) {
             return refused.problems().isEmpty() ? fail(refused) : refuse(refused.problems());
         } catch (RuntimeException | Error bug) {
             failed.increment();

@@ -1,5 +1,7 @@
 package io.millrace.proxy.node;
 
+import java.util.List;
+import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.stats.trace.SpanQueue;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
@@ -10,7 +12,7 @@ import java.util.Map;
  *
  * @param logs by the name of their listener
  */
-record Told(Map<String, AccessLog> logs, RouteTallies tallies, SpanQueue spans) {
+record Told(Map<String, AccessLog> logs, RouteTallies tallies, List<TraceSource> tracers) {
 
     AccessLog logOrNull(ListenerConfig listener) {
         return logs.get(listener.name());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.node.Handover;
+import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -71,7 +71,7 @@ class VirtualAddressIT {
                 assertThat(relayed.exchange(GET).text()).isEqualTo("ok");
                 assertThat(idle.exchange(GET).text()).isEqualTo("ok");
 
-                handover = background.start(new Handover(node.node(), config.node(), config.ha())::run);
+                handover = background.start(node.node().handover()::run);
 
                 assertThat(idle.ending()).isEqualTo(Ending.FIN);
                 assertServesOnce(node);

@@ -2,6 +2,9 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.StatusReport;
 import org.junit.jupiter.api.Test;
 

@@ -24,7 +24,7 @@ final class CommandReferenceTest {
     void thePageListsEveryCommand() throws IOException {
         String page = Files.readString(PAGE);
         StringBuilder expected = new StringBuilder(page.substring(0, page.indexOf(START))).append(START);
-        addSubcommands(new CommandLine(new Commands()), "##", expected);
+        addSubcommands(Commands.commandLine(), "##", expected);
         expected.append(END);
         if (Boolean.getBoolean(UPDATE)) {
             Files.writeString(PAGE, expected);

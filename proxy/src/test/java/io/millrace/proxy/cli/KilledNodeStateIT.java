@@ -2,6 +2,7 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.control.client.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ManPageTest {
     @Test
     void listsNestedCommandsAndInheritedOptionsOnce() {
-        assertThat(ManPage.commands(new CommandLine(new Commands())))
+        assertThat(ManPage.commands(Commands.commandLine()))
                 .contains(".SS millrace run ", ".SS millrace ctl drain ", "http://127.0.0.1:9900")
                 .doesNotContain("${DEFAULT")
                 .satisfies(page -> assertThat(page.substring(

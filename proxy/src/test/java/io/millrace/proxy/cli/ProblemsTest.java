@@ -3,22 +3,25 @@ package io.millrace.proxy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.ProblemReport;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.millrace.proxy.control.report.StatusReport;
-import java.util.function.IntFunction;
 import io.millrace.proxy.control.report.ProblemReport.ProblemAction;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.StatusReport;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** The list of problems, derived from status reports as nodes of several releases send them. */
 class ProblemsTest {
 
     private static StatusReport status(String members) throws CommandFailure {
         String json = "{'node': {'readiness': {'ready': true}}, " + members + "}";
-        return AdminClient.status(new AdminClient.Answer(200, json.replace('\'', '"')));
+        return NodeStatus.of(new AdminClient.Answer(200, json.replace('\'', '"'))).core();
     }
 
     private static List<String> lines(StatusReport status) {

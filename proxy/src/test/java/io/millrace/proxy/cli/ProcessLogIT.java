@@ -123,7 +123,7 @@ final class ProcessLogIT {
             LoggerFactory.getLogger("io.netty.Loop").warn("é\n\"", new IllegalStateException("bug"));
             java.util.logging.Logger.getLogger("library").warning("from JUL");
             System.err.println("printed");
-            LogSetup.flush();
+            ProcessLog.flush();
             throw new IllegalStateException("bug");
         }
     }

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.LogConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.control.client.CommandFailure;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

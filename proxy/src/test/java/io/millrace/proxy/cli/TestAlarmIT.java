@@ -3,6 +3,7 @@ package io.millrace.proxy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.MockReceiver;

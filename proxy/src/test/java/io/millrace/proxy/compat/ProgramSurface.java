@@ -1,12 +1,13 @@
 package io.millrace.proxy.compat;
 
+import io.millrace.proxy.control.admin.Route;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.millrace.proxy.config.ConfigSchema;
-import io.millrace.proxy.config.DrillPlanReader;
-import io.millrace.proxy.control.admin.Admin;
+import io.millrace.proxy.feature.drill.DrillPlanReader;
+import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.stats.metrics.PrometheusText;
 import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.stats.metrics.TableRegistry;
@@ -74,7 +75,7 @@ final class ProgramSurface {
     /** Routes and JSON members, from the OpenAPI document, which {@code ApiDocumentTest} keeps equal to the code. */
     static Surface adminApi() throws IOException {
         Surface surface = new Surface();
-        try (InputStream in = Admin.class.getResourceAsStream("openapi.json")) {
+        try (InputStream in = Route.class.getResourceAsStream("openapi.json")) {
             JsonNode api = JSON.readTree(in);
             for (var path : api.path("paths").properties()) {
                 for (var method : path.getValue().properties()) {
@@ -157,10 +158,10 @@ final class ProgramSurface {
 
     /** Commands with their flags and positional parameters. */
     static Surface commandLine() throws ReflectiveOperationException {
-        Constructor<?> root = Class.forName("io.millrace.proxy.cli.Commands").getDeclaredConstructor();
+        Method root = Class.forName("io.millrace.proxy.cli.Commands").getDeclaredMethod("commandLine");
         root.setAccessible(true);
         Surface surface = new Surface();
-        describeCommand(new CommandLine(root.newInstance()), "millrace", surface);
+        describeCommand((CommandLine) root.invoke(null), "millrace", surface);
         return surface;
     }
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.proxy.config.DrillPlan;
-import io.millrace.proxy.config.DrillPlanReader;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.feature.drill.DrillPlan;
+import io.millrace.proxy.feature.drill.DrillPlanReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.gtm.model.AddressPool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +25,8 @@ class GtmManualTest {
         Config config = ConfigReaderTest.valid(file);
         assertThat(config.cluster().peers())
                 .as("the name servers vote as a cluster")
-                .hasSameSizeAs(config.gtm().server().domains().get(0).nameServers());
-        assertThat(config.gtm().traffic().pools())
+                .hasSameSizeAs(config.find(GtmConfig.class).server().domains().get(0).nameServers());
+        assertThat(config.find(GtmConfig.class).traffic().pools())
                 .extracting(AddressPool::name)
                 .containsExactly("singapore", "hangzhou");
     }

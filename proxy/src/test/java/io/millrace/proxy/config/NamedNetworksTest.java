@@ -6,6 +6,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
 import io.millrace.gtm.model.AccessPolicy;
+import io.millrace.proxy.feature.gtm.GtmConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +69,7 @@ class NamedNetworksTest {
                   services:
                     - name: www.gtm.example
                       policies: [ { from: [ eu, 10.9.0.0/16 ], default: a }, { from: anyone, default: a } ]
-                """ + NETWORKS).config().gtm();
+                """ + NETWORKS).config().find(GtmConfig.class);
         List<AccessPolicy> policies = gtm.traffic().services().get(0).policies();
         assertThat(policies).extracting(AccessPolicy::name).containsExactly("eu", "anyone");
         assertThat(policies.get(0).sources()).hasSize(4);

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.control.report.ClusterReport;
-import io.millrace.proxy.control.report.Reporter;
+import io.millrace.proxy.node.admin.Reporter;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.ReservedPort;

@@ -1,5 +1,8 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.feature.gtm.GtmConfig;
+import io.millrace.proxy.feature.gtm.GtmDecisions;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.model.OverrideTarget;
 import io.millrace.gtm.zone.ServiceAnswer;
@@ -15,6 +18,7 @@ import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.backend.session.PoolTables;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.SimulatedWorkers;
 import io.millrace.proxy.net.loop.Worker;
@@ -57,6 +61,7 @@ final class SimulatedBalancer implements Network {
     private final EmbeddedChannel decisionsLoop = new EmbeddedChannel();
     private final NodeHealth health;
     private final NodeDecisions decisions;
+    private final GtmDecisions gtm;
     private final Recovery recovery;
     private final Router router;
     private final Replica replica;
@@ -80,10 +85,11 @@ final class SimulatedBalancer implements Network {
         SimulatedProbes probes = new SimulatedProbes(site, index, new Wire(healthLoop.eventLoop(), null, null));
         health = new NodeHealth(List.of(worker), probes, clocks, site.random.nextLong(), 1_000);
         decisions = new NodeDecisions(config, health, decisionsLoop.eventLoop(), clocks);
+        gtm = new GtmDecisions(decisions, health);
         try {
-            decisions.prepare(config).commit().run();
-        } catch (NodeReloadException e) {
-            throw new AssertionError(e);
+            decisions.store().open();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         CutOffWatch cutOff = new CutOffWatch(List.of(worker), Detection.LAN);
         router = new Router(
@@ -102,7 +108,7 @@ final class SimulatedBalancer implements Network {
         replica = new Replica(settings, router, record -> {}, Pace.UNBROKEN);
         router.deliverTo(replica);
         replica.share(decisions.store().shared());
-        recovery = new Recovery(decisions, health, List.of(worker), replica, config.cluster(), () -> serving);
+        recovery = new Recovery(decisions, List.of(gtm), health, List.of(worker), replica, config.cluster(), () -> serving);
         router.onMembers(
                 site.nodes().stream()
                         .filter(other -> site.linked(index, other.index))
@@ -138,12 +144,12 @@ final class SimulatedBalancer implements Network {
         pools = pools.next(config.pools(), null, Map.of(), Map.of(), tables.seats(tables.of(config.pools())));
         health.apply(pools.all(), List.of());
         recovery.onPools(config, pools.all());
-        if (config.gtm() != null) {
+        if (GtmConfig.of(config) != null) {
             TrafficManager manager = new TrafficManager(
                     health.wire(), health.prober(), clocks.monotonic(), clocks.wall(), site.random.nextLong(), 1_000);
             try {
-                TrafficManager.Prepared traffic = manager.prepare(config.gtm().traffic());
-                decisions.commitTraffic(manager, traffic, config.gtm().downQuorum());
+                TrafficManager.Prepared traffic = manager.prepare(GtmConfig.of(config).traffic());
+                gtm.commitTraffic(manager, traffic, GtmConfig.of(config).downQuorum());
                 resolvers = traffic.resolvers();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -186,7 +192,7 @@ final class SimulatedBalancer implements Network {
         Origin origin = new Origin("operator", "", "", clocks.wall().instant());
         try {
             var unused = resolvers.containsKey(poolOrService)
-                    ? decisions.trafficHolds().failBack(new OverrideTarget.Policies(poolOrService, null), origin, null)
+                    ? gtm.trafficHolds().failBack(new OverrideTarget.Policies(poolOrService, null), origin, null)
                     : decisions.holds().failBack(poolOrService, origin, null);
         } catch (DecisionRefusedException e) {
             site.check(

@@ -1,5 +1,6 @@
 package io.millrace.proxy.testing;
 
+import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.node.Node;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -47,6 +48,6 @@ public final class GtmSetup {
     }
 
     public static DnsClient client(Node node) {
-        return new DnsClient(node.gtmOrNull().server().addresses().get(0));
+        return new DnsClient(NodeGtm.active(node.context()).server().addresses().get(0));
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns links and pools into the plans of the health check library, with each check bound to its links. */
 @NullMarked
-final class LinkPlans {
+public final class LinkPlans {
 
     /** In a zone without network health checks, this many endpoints are probed to test its links. */
     private static final int MAX_LINK_PROBES = 3;
@@ -36,7 +36,7 @@ final class LinkPlans {
 
     private LinkPlans() {}
 
-    static LinkPlan of(Link link) {
+    public static LinkPlan of(Link link) {
         Check own = link.config().healthCheck();
         return new LinkPlan(
                 link.name(),
@@ -62,7 +62,7 @@ final class LinkPlans {
     }
 
     /** The pool's zones that have links. */
-    static Stream<ZonePlan> zonesOf(Pool pool) {
+    public static Stream<ZonePlan> zonesOf(Pool pool) {
         return pool.config().zones().stream()
                 .filter(zone -> !zone.via().isEmpty())
                 .map(zone -> of(pool, zone));

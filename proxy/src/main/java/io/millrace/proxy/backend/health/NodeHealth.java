@@ -1,5 +1,7 @@
 package io.millrace.proxy.backend.health;
 
+import io.millrace.proxy.config.FileRef;
+import java.util.function.BiConsumer;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.alarm.AlarmCounts;
 import io.millrace.healthcheck.alarm.Alarms;
@@ -21,7 +23,6 @@ import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -60,12 +61,10 @@ public final class NodeHealth implements AutoCloseable {
     private final Reachability reachability;
     private final Monitor monitor;
     private final Alarms alarms;
-    private final LinkHealth links;
-    private final LinkDrill linkDrill;
     private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
     private final Consumer<Path> forgetting = this::forgetTrust;
-    private final DrilledMembers drilled = new DrilledMembers();
     private volatile Standing shown;
+    private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean closed;
 
     /**
@@ -88,10 +87,7 @@ public final class NodeHealth implements AutoCloseable {
         monitor = new Monitor(wire, reachability, clocks.monotonic(), clocks.wall(), seed, mostInFlight);
         alarms = new Alarms(clocks.monotonic(), seed, clocks.wall(), this::pools);
         monitor.journal().listen(alarms);
-        links = new LinkHealth(monitor, wire.loop());
-        linkDrill = new LinkDrill(links);
-        monitor.journal().listen(linkDrill);
-        openProblems.add(links::isOpen);
+        applying = (pools, watched) -> monitor.apply(watched);
         openProblems.add(event ->
                 event.kind() == Transition.Kind.CHECK_BLOCKED && blockedChecks().containsKey(event.pool()));
         trackProblems(event -> false);
@@ -106,9 +102,8 @@ public final class NodeHealth implements AutoCloseable {
      */
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         alarms.apply(called);
-        drilled.follow(pools);
         network.forgetTrust(null);
-        links.apply(
+        applying.accept(
                 pools,
                 pools.stream()
                         .map(pool -> new WatchedPool(
@@ -132,16 +127,15 @@ public final class NodeHealth implements AutoCloseable {
         for (PoolConfig pool : config.pools()) {
             if (pool.healthCheck() != null && pool.healthCheck().caFile() != null) {
                 Owner owner = new Owner("health check of pool", pool.name());
-                all.add(new ProbeTrust(owner, pool.healthCheck().caFile(), forgetting));
+                all.add(trusted(owner, pool.healthCheck().caFile()));
             }
         }
-        if (config.gtm() != null) {
-            config.gtm()
-                    .caFiles()
-                    .forEach((pool, file) ->
-                            all.add(new ProbeTrust(new Owner("health check of address pool", pool), file, forgetting)));
-        }
         return all;
+    }
+
+    /** A CA file that health checks trust, to be watched for changes. */
+    public FromFiles trusted(Owner owner, FileRef caFile) {
+        return new ProbeTrust(owner, caFile, forgetting);
     }
 
     private void abandon(List<Endpoint> endpoints, int member) {
@@ -205,8 +199,14 @@ public final class NodeHealth implements AutoCloseable {
         openProblems.add(isOpen);
     }
 
-    public LinkHealth links() {
-        return links;
+    /** For a part that watches more than pools with the same monitor. */
+    public Monitor monitor() {
+        return monitor;
+    }
+
+    /** From the next {@link #apply} on, {@code next} hands the pools to the monitor, with what it adds to them. */
+    public synchronized void applyThrough(BiConsumer<Collection<Pool>, List<WatchedPool>> next) {
+        applying = next;
     }
 
     /** As {@link Alarms#refreshProblems}. */
@@ -243,22 +243,9 @@ public final class NodeHealth implements AutoCloseable {
         shown = read();
     }
 
-    /** Fails the endpoints and links of a plan. The other arguments are those of {@link InjectedFailure}. */
-    public synchronized void setDrill(
-            DrillPlan plan, boolean rehearsal, boolean forced, Consumer<String> onRealFailure) {
-        drilled.follow(plan);
-        boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
-        monitor.setDrill(
-                new InjectedFailure(plan.name(), byProbes, rehearsal, forced, drilled::contains, onRealFailure));
-        linkDrill.start(plan, onRealFailure);
-        shown = read();
-    }
-
-    /** Returns the endpoints and links of the drill. */
-    public synchronized void endDrill() {
-        linkDrill.end();
-        monitor.setDrill(null);
-        drilled.follow((DrillPlan) null);
+    /** As {@link Monitor#setDrill}; null ends the drill. */
+    public synchronized void setDrill(InjectedFailure failure) {
+        monitor.setDrill(failure);
         shown = read();
     }
 

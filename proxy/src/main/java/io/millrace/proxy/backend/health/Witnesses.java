@@ -1,7 +1,5 @@
 package io.millrace.proxy.backend.health;
 
-import io.millrace.gtm.model.AddressPool;
-import io.millrace.gtm.model.PoolAddress;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.probe.Probe;
@@ -39,13 +37,11 @@ public final class Witnesses {
     }
 
     /** The probes, mixed so that the first few find a zone or a machine that has survived. */
-    public static List<Check> of(Config config, Collection<Pool> pools, Predicate<InetAddress> isLocal) {
+    public static List<Check> of(Config config, Collection<Pool> pools, Map<String, List<Check>> further, Predicate<InetAddress> isLocal) {
         Set<String> udpPools = config.udpPools();
         Witnesses all = new Witnesses(isLocal);
         pools.forEach(pool -> all.add(pool, udpPools.contains(pool.name())));
-        if (config.gtm() != null) {
-            config.gtm().traffic().pools().forEach(all::add);
-        }
+        further.forEach(all::add);
         return all.certain ? all.interleaved() : List.of();
     }
 
@@ -64,14 +60,12 @@ public final class Witnesses {
         }
     }
 
-    private void add(AddressPool pool) {
-        List<Check> probes = pool.addresses().stream()
-                .map(PoolAddress::check)
-                .filter(Objects::nonNull)
+    private void add(String site, List<Check> checks) {
+        List<Check> probes = checks.stream()
                 .filter(check -> !(check.probe() instanceof Probe.Command) && isRemote(check))
                 .map(Witnesses::cheapest)
                 .toList();
-        zones.computeIfAbsent(pool.name(), zone -> new ArrayList<>()).addAll(probes);
+        zones.computeIfAbsent(site, zone -> new ArrayList<>()).addAll(probes);
         certain |= !probes.isEmpty();
     }
 

@@ -21,7 +21,7 @@ import java.util.Locale;
  * @param tokens null for none
  * @param tls null for clear text
  */
-record Access(AdminConfig config, Tokens tokens, ServerTls tls) {
+public record Access(AdminConfig config, Tokens tokens, ServerTls tls) {
 
     private static final String BEARER = "bearer ";
 

@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.net.tls.EcCurve;
 import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.node.admin.Admin;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: any thread, unless a method says otherwise. Limits: {@value #MOST_CONNECTIONS} connections, see {@link ConnectionLimit};
  * each has one request under way, so as many may wait to be done, and {@link Unsent} bounds their answers. Bodies of {@value #MOST_BODY} bytes, heads of {@value #MOST_HEAD}.
  */
-final class AdminServer implements AutoCloseable {
+public final class AdminServer implements AutoCloseable {
 
     static final int MOST_CONNECTIONS = 256;
     static final int MOST_BODY = 64 * 1024;
@@ -59,7 +60,7 @@ final class AdminServer implements AutoCloseable {
      * @param waiting for questions that wait for others, lest all the rest wait as well
      * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@link Admin#THREAD_PREFIX}
      */
-    record Crew(
+    public record Crew(
             EventLoop loop, Turns turns, Work work, Work waiting, Work reloading, EventClients events, Unsent unsent) {
 
         private Work workFor(Route route) {
@@ -70,15 +71,15 @@ final class AdminServer implements AutoCloseable {
         }
     }
 
-    AdminServer(Crew crew, Service service, Access access) {
+    public AdminServer(Crew crew, List<Route> routes, Access access) {
         this.crew = crew;
-        this.routes = new Routes(Stream.concat(service.routes().stream(), Console.routes().stream())
+        this.routes = new Routes(Stream.concat(routes.stream(), Console.routes().stream())
                 .toList());
         this.accessOrNull = access;
     }
 
     /** Takes connections of a bound socket, and none of the one before any more. */
-    void listen(ServerSocketChannel socket) {
+    public void listen(ServerSocketChannel socket) {
         stopListening();
         ConnectionLimit limit = new ConnectionLimit(MOST_CONNECTIONS);
         listening = new ServerBootstrap()
@@ -139,7 +140,7 @@ final class AdminServer implements AutoCloseable {
     }
 
     /** Says who may ask from now on, also on connections that are there. Threading: any thread but the loop, which it waits for. */
-    void access(Access nextOrNull) {
+    public void access(Access nextOrNull) {
         crew.loop()
                 .submit(() -> {
                     accessOrNull = nextOrNull;

@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletionStage;
 
 /** What a client gets. */
-sealed interface Answer {
+public sealed interface Answer {
 
     /** A complete body of some type. Ownership: the bytes are not changed any more. */
     record Whole(HttpResponseStatus status, String type, byte[] body) implements Answer {}

@@ -15,15 +15,15 @@ import java.util.stream.Stream;
  * @param query by name
  * @param body complete; empty for none
  */
-record Call(
+public record Call(
         Caller caller, Map<String, String> names, Map<String, List<String>> query, HttpHeaders fields, byte[] body) {
 
-    String named(String name) {
+    public String named(String name) {
         return names.get(name);
     }
 
     /** What the query must say. */
-    String text(String name) throws Problem {
+    public String text(String name) throws Problem {
         List<String> values = query.getOrDefault(name, List.of());
         if (values.size() != 1) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "expected: ?" + name + "=..., once");
@@ -32,7 +32,7 @@ record Call(
     }
 
     /** A whole number of the query. */
-    int number(String name, int otherwise, int most) throws Problem {
+    public int number(String name, int otherwise, int most) throws Problem {
         List<String> values = query.get(name);
         if (values == null) {
             return otherwise;
@@ -45,7 +45,7 @@ record Call(
     }
 
     /** One of some words of the query. */
-    <E extends Enum<E>> E word(String name, Class<E> type, E otherwise) throws Problem {
+    public <E extends Enum<E>> E word(String name, Class<E> type, E otherwise) throws Problem {
         List<String> values = query.get(name);
         if (values == null) {
             return otherwise;
@@ -60,16 +60,16 @@ record Call(
     }
 
     /** Whether the client wants to be told as things happen. */
-    boolean wantsEvents() {
+    public boolean wantsEvents() {
         return fields.contains(HttpHeaderNames.ACCEPT, "text/event-stream", true);
     }
 
     /** The last event that the client knows; null for none. */
-    String lastEventOrNull() {
+    public String lastEventOrNull() {
         return fields.get("last-event-id");
     }
 
-    <T> T body(Class<T> type) throws Problem {
+    public <T> T body(Class<T> type) throws Problem {
         return Json.read(body, type);
     }
 }

@@ -6,7 +6,7 @@ package io.millrace.proxy.control.admin;
  * @param name of the token, or of the certificate; {@link #ANYBODY} where nobody has to show anything
  * @param address from where
  */
-record Caller(String name, String address) {
+public record Caller(String name, String address) {
 
     static final String ANYBODY = "anybody";
 

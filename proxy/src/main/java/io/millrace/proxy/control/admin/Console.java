@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.admin;
 
-import io.millrace.proxy.feature.drill.report.ReportPage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +17,7 @@ import java.util.regex.Pattern;
 final class Console {
 
     /** What a browser lets the page do: load these files, ask this node, and never take a text for markup or a script. */
-    static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' " + ReportPage.STYLE_SOURCE
+    static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' " + PageStyle.STYLE_SOURCE
             + "; font-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
             + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 

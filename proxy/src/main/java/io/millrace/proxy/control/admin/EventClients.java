@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * <br>Spec: the server-sent events of HTML. An id is the start of this process and the sequence of the event, so that one of an earlier
  * process is known as such.
  */
-final class EventClients implements Journal.Listener {
+public final class EventClients implements Journal.Listener {
 
     static final int MOST = 100;
     static final int MOST_WAITING = 2 << 20;
@@ -55,7 +55,7 @@ final class EventClients implements Journal.Listener {
     private boolean gathering;
     private volatile boolean any;
 
-    EventClients(EventLoop loop, Turns turns, Journal journal, Unsent unsent) {
+    public EventClients(EventLoop loop, Turns turns, Journal journal, Unsent unsent) {
         this.loop = loop;
         this.turns = turns;
         this.journal = journal;

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  *
  * <p>Threading: any. Limits: {@value #MAX_DEPTH} levels, texts of {@value #MAX_TEXT} characters; unknown and repeated names are refused.
  */
-final class Json {
+public final class Json {
 
     private static final int MAX_DEPTH = 8;
     private static final int MAX_TEXT = 1024;
@@ -66,7 +66,7 @@ final class Json {
     }
 
     /** A constant as the configuration writes it. */
-    static String word(Enum<?> constant) {
+    public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -83,7 +83,7 @@ final class Json {
         }
     }
 
-    static ObjectNode tree(Object record) {
+    public static ObjectNode tree(Object record) {
         return MAPPER.valueToTree(record);
     }
 
@@ -101,7 +101,7 @@ final class Json {
     }
 
     /** The same for a body with a whole file in one of its texts. */
-    static <T> T readDocument(byte[] body, Class<T> type) throws Problem {
+    public static <T> T readDocument(byte[] body, Class<T> type) throws Problem {
         return read(Documents.MAPPER, body, type);
     }
 

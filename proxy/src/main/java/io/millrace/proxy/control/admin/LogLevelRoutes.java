@@ -34,11 +34,11 @@ public final class LogLevelRoutes {
             @JsonPropertyDescription("Recorded in the log; may be missing") @Nullable
             String reason) {}
 
-    static Route show() {
+    public static Route show() {
         return Route.get("/log-level", "Show the log level", LogLevelReport.class, call -> report());
     }
 
-    static Route change() {
+    public static Route change() {
         return Route.post(
                 "/log-level",
                 "Override the log level until it is reset or the process ends",

@@ -9,7 +9,7 @@ public final class Problem extends Exception {
 
     private final transient HttpResponseStatus status;
 
-    Problem(HttpResponseStatus status, String detail) {
+    public Problem(HttpResponseStatus status, String detail) {
         super(detail, null, false, false);
         this.status = status;
     }

@@ -19,7 +19,7 @@ import java.util.Map;
  * @param forAll whether nobody has to show who he is. It is answered at once, so it must not wait for anybody
  * @param waits whether it may take seconds, since others have to do their part first: workers, name servers
  */
-record Route(
+public record Route(
         HttpMethod method,
         List<String> path,
         String summary,
@@ -34,41 +34,41 @@ record Route(
 
     /** What is done. */
     @FunctionalInterface
-    interface Action {
+    public interface Action {
         Answer answer(Call call) throws Problem;
     }
 
     /** Something to be seen. */
-    static Route get(String path, String summary, Class<?> gives, Action action) {
+    public static Route get(String path, String summary, Class<?> gives, Action action) {
         return new Route(
                 HttpMethod.GET, segments(path), summary, Map.of(), null, gives, null, false, false, false, action);
     }
 
     /** Something to be done. */
-    static Route post(String path, String summary, Class<?> takes, Class<?> gives, Action action) {
+    public static Route post(String path, String summary, Class<?> takes, Class<?> gives, Action action) {
         return new Route(
                 HttpMethod.POST, segments(path), summary, Map.of(), takes, gives, null, false, false, false, action);
     }
 
-    Route openToAll() {
+    public Route openToAll() {
         return new Route(method, path, summary, query, takes, gives, otherwise, streams, true, waits, action);
     }
 
     /** The same with names that may stand in the query. */
-    Route asking(Map<String, String> names) {
+    public Route asking(Map<String, String> names) {
         return new Route(method, path, summary, names, takes, gives, otherwise, streams, forAll, waits, action);
     }
 
-    Route thatWaits() {
+    public Route thatWaits() {
         return new Route(method, path, summary, query, takes, gives, otherwise, streams, forAll, true, action);
     }
 
     /** The same, whose answer may also be bad news, with this status. */
-    Route or(HttpResponseStatus badNews) {
+    public Route or(HttpResponseStatus badNews) {
         return new Route(method, path, summary, query, takes, gives, badNews, streams, forAll, waits, action);
     }
 
-    Route thatStreams() {
+    public Route thatStreams() {
         return new Route(method, path, summary, query, takes, gives, otherwise, true, forAll, waits, action);
     }
 

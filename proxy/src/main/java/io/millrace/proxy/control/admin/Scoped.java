@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@code delivery}, and comes when the change is stored and the other nodes have confirmed it.
  */
 @NullMarked
-interface Scoped {
+public interface Scoped {
 
     String DESCRIPTION = "node or cluster; as cluster.overrides says if missing";
 

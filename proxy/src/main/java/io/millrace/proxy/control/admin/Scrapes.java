@@ -12,15 +12,15 @@ import org.jspecify.annotations.NullMarked;
  * <p>Threading: the {@link Work} thread, which starts a task only after the connections have retained the previous answer.
  */
 @NullMarked
-final class Scrapes {
+public final class Scrapes {
     private final Consumer<ByteBuf> writer;
     private ByteBuf buffer = newBuffer();
 
-    Scrapes(Consumer<ByteBuf> writer) {
+    public Scrapes(Consumer<ByteBuf> writer) {
         this.writer = writer;
     }
 
-    Answer next() {
+    public Answer next() {
         if (buffer.refCnt() > 1) {
             // A slow client is still reading the previous scrape.
             buffer.release();

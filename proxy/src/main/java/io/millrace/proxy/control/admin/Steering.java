@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.admin;
 
+import io.millrace.proxy.control.decision.NodeDecisions;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride;
@@ -9,7 +10,6 @@ import io.millrace.proxy.config.Durations;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.node.Node;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,20 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The hand of an operator on endpoints and zones. Each change is a line of the log: what, who, from where, why. */
-final class Steering {
+public final class Steering {
 
     private static final Logger LOG = LoggerFactory.getLogger(Steering.class);
 
     private static final int MAX_REASON = 200;
 
-    private final Node node;
+    private final NodeDecisions decisions;
 
-    Steering(Node node) {
-        this.node = node;
+    public Steering(NodeDecisions decisions) {
+        this.decisions = decisions;
     }
 
     /** What an operator wants of an endpoint or a zone. */
-    record Change(
+    public record Change(
             @JsonPropertyDescription("ready, draining or maintenance; unchanged if missing")
             AdminState state,
 
@@ -49,7 +49,7 @@ final class Steering {
             implements Scoped {}
 
     /** Why something is done. */
-    record Reason(
+    public record Reason(
             @JsonPropertyDescription("Reason for the log and events; may be missing")
             String reason,
 
@@ -58,7 +58,7 @@ final class Steering {
             implements Scoped {}
 
     /** Says what {@code call} asks for of {@code scope}. */
-    CompletableFuture<Delivery> change(Scope scope, Call call) throws Problem {
+    public CompletableFuture<Delivery> change(Scope scope, Call call) throws Problem {
         Change change = call.body(Change.class);
         Duration lasting = lastingOrNull(change.expires());
         if (change.state() == null && change.weight() == null) {
@@ -79,12 +79,12 @@ final class Steering {
             said.add(new AdminOverride(scope, null, change.weight(), origin, lasting));
         }
         CompletableFuture<Delivery> delivery =
-                Scoped.make(() -> node.decisions().overrides().set(said, change.scope()));
+                Scoped.make(() -> decisions.overrides().set(said, change.scope()));
         said.forEach(Steering::log);
         return delivery;
     }
 
-    static Duration lastingOrNull(String expires) throws Problem {
+    public static Duration lastingOrNull(String expires) throws Problem {
         Duration lasting = expires == null ? null : Durations.parseOrNull(expires, "1s", "365d");
         if (expires != null && lasting == null) {
             throw refused("expires (expected: a duration 1s..365d such as 30m)");
@@ -99,27 +99,27 @@ final class Steering {
     }
 
     /** Takes back what was said of {@code scope}, so that the configuration holds again. */
-    CompletableFuture<Delivery> restore(Scope scope, Call call) throws Problem {
+    public CompletableFuture<Delivery> restore(Scope scope, Call call) throws Problem {
         Reason body = call.body(Reason.class);
         Origin origin = origin(call, body.reason());
         CompletableFuture<Delivery> delivery =
-                Scoped.make(() -> node.decisions().overrides().clear(scope, origin, body.scope()));
+                Scoped.make(() -> decisions.overrides().clear(scope, origin, body.scope()));
         LOG.info("admin: {} is as configured, by {}", words(scope), origin);
         return delivery;
     }
 
     /** Returns traffic to the tiers of {@code pool} that wait for it. */
-    CompletableFuture<Delivery> failBack(String pool, Call call) throws Problem {
+    public CompletableFuture<Delivery> failBack(String pool, Call call) throws Problem {
         Reason body = call.body(Reason.class);
         Origin origin = origin(call, body.reason());
         CompletableFuture<Delivery> delivery =
-                Scoped.make(() -> node.decisions().holds().failBack(pool, origin, body.scope()));
+                Scoped.make(() -> decisions.holds().failBack(pool, origin, body.scope()));
         LOG.info("admin: failback of pool {}, by {}", pool, origin);
         return delivery;
     }
 
     /** Who does something, from where, and why. */
-    static Origin origin(Call call, String reasonOrNull) throws Problem {
+    public static Origin origin(Call call, String reasonOrNull) throws Problem {
         String reason = reasonOrNull == null ? "" : reasonOrNull;
         if (reason.length() > MAX_REASON || reason.chars().anyMatch(Character::isISOControl)) {
             throw refused("reason (expected: one line of at most " + MAX_REASON + " characters)");

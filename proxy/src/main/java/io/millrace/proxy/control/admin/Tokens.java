@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * <p>Threading: immutable. Limits: {@value #MOST} tokens of {@value #SHORTEST} to {@value #LONGEST} characters. Errors: no message has
  * anything of a token in it.
  */
-final class Tokens {
+public final class Tokens {
 
     private static final int MOST = 100;
 
@@ -67,7 +67,7 @@ final class Tokens {
     }
 
     /** The tokens in a file; null when there is a problem with it, which {@code loading} has then. */
-    static Tokens loadOrNull(FileRef file, Loading loading) {
+    public static Tokens loadOrNull(FileRef file, Loading loading) {
         byte[] text = loading.readOrNull(file);
         if (text == null) {
             return null;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: the loop. Limits: one turn in 2 ms, which at some 0.2 ms for what follows from one is a tenth of a processor. Each
  * socket waits for one turn at most, and {@link EventClients} for what it has to tell ten times a second, so that connections bound the queue.
  */
-final class Turns {
+public final class Turns {
 
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -20,7 +20,7 @@ final class Turns {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean pausing;
 
-    Turns(EventLoop loop) {
+    public Turns(EventLoop loop) {
         this.loop = loop;
     }
 

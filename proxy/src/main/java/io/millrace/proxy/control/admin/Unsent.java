@@ -8,7 +8,7 @@ import io.netty.channel.ChannelFuture;
  * <p>Threading: the loop. Limits: {@value #MOST} bytes, which is a few scrapes of a thousand endpoints. Whatever its size, an answer has
  * room when no other waits; and one of up to {@value #SMALL} bytes always has, so that slow readers silence no health check.
  */
-final class Unsent {
+public final class Unsent {
 
     static final int MOST = 32 << 20;
     static final int SMALL = 8 << 10;

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * 4 s is refused, since whoever asked may have given up, and must not find later that his order was carried out after all.
  * <br>Why: the thread is started at once, so that it has the priority of who makes this, and not that of the loop.
  */
-final class Work implements AutoCloseable {
+public final class Work implements AutoCloseable {
 
     /** Less than the 5 s after which the console gives up. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -42,7 +42,7 @@ final class Work implements AutoCloseable {
     private boolean busy;
 
     /** @param clock tells the time in nanoseconds */
-    Work(String threadName, EventLoop loop, LongSupplier clock) {
+    public Work(String threadName, EventLoop loop, LongSupplier clock) {
         this(threadName, loop, clock, Work::processorNanos);
     }
 

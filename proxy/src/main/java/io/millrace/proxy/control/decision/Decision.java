@@ -29,12 +29,12 @@ public record Decision(SharedRecord record, OverrideScope scope) {
         return record.untilMillis() == SharedRecord.FOREVER ? null : Instant.ofEpochMilli(record.untilMillis());
     }
 
-    SharedRecord.RecordKey key() {
+    public SharedRecord.RecordKey key() {
         return record.key();
     }
 
     /** Empty for a tombstone. */
-    String value() {
+    public String value() {
         return Objects.requireNonNullElse(record.value(), "");
     }
 
@@ -43,7 +43,7 @@ public record Decision(SharedRecord record, OverrideScope scope) {
         return !shared() && record.author().reason().endsWith(UNUSED);
     }
 
-    boolean shared() {
+    public boolean shared() {
         return scope == OverrideScope.CLUSTER;
     }
 }

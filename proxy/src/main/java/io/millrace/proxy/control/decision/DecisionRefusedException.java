@@ -8,7 +8,7 @@ public final class DecisionRefusedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    DecisionRefusedException(String message) {
+    public DecisionRefusedException(String message) {
         super(message);
     }
 
@@ -16,7 +16,7 @@ public final class DecisionRefusedException extends Exception {
         return new DecisionRefusedException("too many overrides; clear some first");
     }
 
-    static DecisionRefusedException appliesToCluster(String what) {
+    public static DecisionRefusedException appliesToCluster(String what) {
         return new DecisionRefusedException(what + " applies to the whole cluster (expected: scope cluster)");
     }
 }

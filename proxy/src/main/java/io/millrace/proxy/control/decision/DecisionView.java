@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An active record of the node hides an earlier one of the cluster. When it ends, the cluster's applies again.
  */
 @NullMarked
-final class DecisionView {
+public final class DecisionView {
 
     static final DecisionView EMPTY = new DecisionView(List.of(), List.of(), 0);
 
@@ -46,18 +46,18 @@ final class DecisionView {
     }
 
     /** Oldest first. */
-    List<Decision> active() {
+    public List<Decision> active() {
         return active;
     }
 
     /** Those of one kind, oldest first. */
-    List<Decision> active(String kind) {
+    public List<Decision> active(String kind) {
         return active.stream()
                 .filter(decision -> decision.key().kind().equals(kind))
                 .toList();
     }
 
-    @Nullable
+    public @Nullable
     Decision active(RecordKey key) {
         Decision decision = latest.get(key);
         return decision != null && decision.record().activeAt(wallMillis) ? decision : null;
@@ -77,14 +77,14 @@ final class DecisionView {
     }
 
     /** The latest record of a key, which may be a tombstone or expired. */
-    @Nullable
+    public @Nullable
     Decision lastChange(RecordKey key) {
         SharedRecord own = ofNode.get(key);
         return own != null && version(key) < own.version() ? new Decision(own, OverrideScope.NODE) : latest.get(key);
     }
 
     /** Who made the latest change to a key; null if that change has expired since. */
-    @Nullable
+    public @Nullable
     Origin changedBy(RecordKey key) {
         Decision last = lastChange(key);
         if (last == null) {
@@ -94,7 +94,7 @@ final class DecisionView {
     }
 
     /** Who made the latest change to a key and why, or that it expired. For events. */
-    String cause(RecordKey key) {
+    public String cause(RecordKey key) {
         return Objects.toString(changedBy(key), "its time is over");
     }
 

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class Decisions {
 
     /** Half of the records are left for tombstones, and for what two sides of a partition add. */
-    static final int MAX_ACTIVE = SharedMap.MAX_RECORDS / 2;
+    public static final int MAX_ACTIVE = SharedMap.MAX_RECORDS / 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Decisions.class);
 
@@ -54,7 +54,7 @@ public final class Decisions {
     private static final long EXPIRY_CHECK_MILLIS = 1_000;
 
     /** Works out the records of a change from the current decisions. */
-    interface Planner {
+    public interface Planner {
         List<Edit> plan(DecisionView view) throws DecisionRefusedException;
     }
 
@@ -122,14 +122,14 @@ public final class Decisions {
         defaultScope = inCluster() ? scope : OverrideScope.NODE;
     }
 
-    OverrideScope scope(@Nullable OverrideScope requested) throws DecisionRefusedException {
+    public OverrideScope scope(@Nullable OverrideScope requested) throws DecisionRefusedException {
         if (requested == OverrideScope.CLUSTER && !inCluster()) {
             throw new DecisionRefusedException("this node has no cluster (expected: scope node)");
         }
         return requested == null ? defaultScope : requested;
     }
 
-    OverrideScope defaultScope() {
+    public OverrideScope defaultScope() {
         return defaultScope;
     }
 
@@ -141,46 +141,46 @@ public final class Decisions {
         return clocks.nowNanos();
     }
 
-    String node() {
+    public String node() {
         return node;
     }
 
-    boolean inCluster() {
+    public boolean inCluster() {
         return !clusterName.isEmpty();
     }
 
     /** Whether a failback hold could reach another node, a later process or a restarted pool. Otherwise it needs no record. */
-    boolean keepsHolds() {
+    public boolean keepsHolds() {
         return directory != null || inCluster();
     }
 
     /** The author of decisions that this node takes by itself. */
-    Origin automatic(String reason) {
+    public Origin automatic(String reason) {
         return new Origin("failover", node, reason, clocks.wall().instant());
     }
 
     /** The author of a failback hold that stays on this node until a client has used the backup. */
-    Origin unused(String reason) {
+    public Origin unused(String reason) {
         return automatic(reason + Decision.UNUSED);
     }
 
     /** The decisions that are applied. Takes no lock. */
-    DecisionView view() {
+    public DecisionView view() {
         return view;
     }
 
-    synchronized void follow(Consumer<DecisionView> follower) {
+    public synchronized void follow(Consumer<DecisionView> follower) {
         followers.add(follower);
         follower.accept(view);
     }
 
     /** Adds a listener for the topics on which the reports of other nodes change. It must not block. */
-    void onReports(IntConsumer listener) {
+    public void onReports(IntConsumer listener) {
         reportListeners.add(listener);
     }
 
     /** Runs a task under the lock on the decisions thread, for callers that must not wait. */
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         thread.execute(() -> guarded(task));
     }
 
@@ -200,13 +200,13 @@ public final class Decisions {
     }
 
     /** Changes a follower under the lock, and has it catch up. */
-    synchronized void refreshAfter(Runnable change) {
+    public synchronized void refreshAfter(Runnable change) {
         change.run();
         refresh();
     }
 
     /** Writes and applies a change. The result completes when it is stored and confirmed, or after a short wait. */
-    synchronized CompletableFuture<Delivery> change(OverrideScope scope, Origin origin, Planner planner)
+    public synchronized CompletableFuture<Delivery> change(OverrideScope scope, Origin origin, Planner planner)
             throws DecisionRefusedException {
         refresh();
         List<Edit> edits = planner.plan(view);
@@ -224,7 +224,7 @@ public final class Decisions {
     }
 
     /** Writes and applies records, in this order, without any check. */
-    synchronized void write(OverrideScope scope, Origin origin, List<Edit> edits) {
+    public synchronized void write(OverrideScope scope, Origin origin, List<Edit> edits) {
         if (edits.isEmpty()) {
             return;
         }

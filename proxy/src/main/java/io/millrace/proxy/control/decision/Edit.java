@@ -12,25 +12,25 @@ import org.jspecify.annotations.Nullable;
 
 /** A record to be written, before it has a version and an author. A null value clears the key. */
 @NullMarked
-record Edit(RecordKey key, @Nullable String value, long untilMillis) {
+public record Edit(RecordKey key, @Nullable String value, long untilMillis) {
 
     private static final long SIGNAL_MILLIS = 10_000;
 
     /** A short-lived record on which each node acts once. */
-    static Edit signal(RecordKey key, Origin origin) {
+    public static Edit signal(RecordKey key, Origin origin) {
         return new Edit(key, "started", origin.at().toEpochMilli() + SIGNAL_MILLIS);
     }
 
-    static Edit set(RecordKey key, String value, @Nullable Instant until) {
+    public static Edit set(RecordKey key, String value, @Nullable Instant until) {
         return new Edit(key, value, until == null ? SharedRecord.FOREVER : until.toEpochMilli());
     }
 
-    static Edit clear(RecordKey key) {
+    public static Edit clear(RecordKey key) {
         return new Edit(key, null, SharedRecord.FOREVER);
     }
 
     /** Clears the overrides of one target. Refuses if it has none that a call of this scope can clear. */
-    static List<Edit> clearAll(List<RecordKey> keys, OverrideScope scope, DecisionView view)
+    public static List<Edit> clearAll(List<RecordKey> keys, OverrideScope scope, DecisionView view)
             throws DecisionRefusedException {
         List<Decision> active =
                 keys.stream().map(view::active).filter(Objects::nonNull).toList();

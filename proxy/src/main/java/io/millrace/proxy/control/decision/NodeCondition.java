@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.decision;
 
-import io.millrace.gtm.model.PolicyId;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.FailbackProgress.Phase;
 import io.millrace.sessionsync.key.Mix;
@@ -50,7 +49,7 @@ public record NodeCondition(
             new NodeCondition(State.UNSETTLED, 0, Set.of(), Set.of(), Map.of(), Map.of());
 
     /** Each list is cut to this length, so that the three fit into one report. */
-    static final int MAX_ITEMS = 6_000;
+    public static final int MAX_ITEMS = 6_000;
 
     private static final byte VERSION = 1;
     private static final List<State> STATES = List.of(State.UNSETTLED, State.WITHDRAWN, State.YIELDING, State.READY);
@@ -79,10 +78,6 @@ public record NodeCondition(
 
     public static long id(String pool) {
         return Mix.name(pool);
-    }
-
-    static long id(PolicyId policy) {
-        return Mix.of(Mix.name(policy.service()), Mix.name(policy.policy()));
     }
 
     /** Whether its {@code /ready} returns 200. */

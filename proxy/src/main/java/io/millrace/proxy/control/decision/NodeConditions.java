@@ -65,7 +65,7 @@ public final class NodeConditions {
         reports.publish(TOPIC, next.encode());
     }
 
-    PeerPresence presence() {
+    public PeerPresence presence() {
         return presence;
     }
 
@@ -73,7 +73,7 @@ public final class NodeConditions {
      * Whether a settled peer does not have a hold of this node. A peer of an older release counts as such, because it
      * would have shared the hold at once.
      */
-    boolean anyContradicts(Predicate<NodeCondition> lacksHold) {
+    public boolean anyContradicts(Predicate<NodeCondition> lacksHold) {
         return withoutConditionNanos.values().stream()
                         .anyMatch(since -> decisions.nowNanos() - since >= OLDER_AFTER_NANOS)
                 || current.values().stream().anyMatch(peer -> peer.settled() && lacksHold.test(peer));

@@ -12,10 +12,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** Which of the other nodes this one hears, and since when. Threading: the lock of {@link Decisions}. */
 @NullMarked
-final class PeerPresence {
+public final class PeerPresence {
 
     /** The time that a node needs after a partition to check its DOWN addresses again. */
-    static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    public static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private record Stay(long sinceNanos, boolean returned) {}
 
@@ -28,7 +28,7 @@ final class PeerPresence {
     }
 
     /** Looks at the peers again. */
-    void update() {
+    public void update() {
         Map<String, Stay> next = new HashMap<>();
         Set<String> nextMissing = new HashSet<>();
         decisions.shared().confirmations(List.of()).forEach((node, confirmation) -> {
@@ -43,7 +43,7 @@ final class PeerPresence {
     }
 
     /** The peers that were missing until a moment ago. What they concluded meanwhile may still stand. */
-    Set<String> returned() {
+    public Set<String> returned() {
         return present.entrySet().stream()
                 .filter(peer -> peer.getValue().returned()
                         && decisions.nowNanos() - peer.getValue().sinceNanos() < RETURN_NANOS)
@@ -56,7 +56,7 @@ final class PeerPresence {
     }
 
     /** Whether this node decides with all its peers, and has any. */
-    boolean complete() {
+    public boolean complete() {
         return missing.isEmpty() && !present.isEmpty() && returned().isEmpty();
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.proxy.control.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.control.report.InForce.BoundListener;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup.Direction;
-import io.millrace.proxy.node.InForce.BoundListener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ public record BandwidthGroupReport(
         @JsonPropertyDescription("UDP datagrams dropped above the rate, in both directions")
         long droppedDatagrams) {
 
-    static List<BandwidthGroupReport> of(List<BoundListener> listeners) {
+    public static List<BandwidthGroupReport> of(List<BoundListener> listeners) {
         Map<BandwidthGroup, List<String>> members = new LinkedHashMap<>();
         for (BoundListener bound : listeners) {
             BandwidthGroup group = bound.listener().bandwidthGroupOrNull();

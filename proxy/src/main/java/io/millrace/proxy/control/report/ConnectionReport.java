@@ -20,7 +20,7 @@ public record ConnectionReport(
         @JsonPropertyDescription("Bytes that the client has acknowledged; missing if the kernel does not report them")
         Long sentBytes) {
 
-    static ConnectionReport of(ConnectionStatus connection) {
+    public static ConnectionReport of(ConnectionStatus connection) {
         return new ConnectionReport(
                 connection.listener(),
                 connection.client(),

@@ -1,19 +1,19 @@
 package io.millrace.proxy.control.report;
 
-import java.util.LinkedHashMap;
-import java.util.stream.Collectors;
 import io.millrace.healthcheck.AdminState;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Collections;
-import java.util.ArrayList;
-import io.millrace.proxy.node.ReloadResult;
-import java.util.Comparator;
-import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.ClusterReport.PeerReport;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.ReloadResult;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /** Derives the problems of the node, its cluster, its pools and its overrides from a status report. */
 @NullMarked

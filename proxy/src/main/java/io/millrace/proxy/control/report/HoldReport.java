@@ -27,7 +27,7 @@ public record HoldReport(
                 "Whether no client has used the backup yet; a node of a cluster may then end the hold by itself")
         boolean unused) {
 
-    static HoldReport of(PoolHolds.Active active) {
+    public static HoldReport of(PoolHolds.Active active) {
         return new HoldReport(
                 active.hold().pool(),
                 active.hold().tier(),

@@ -13,7 +13,7 @@ public record LatencyReport(
     private static final double MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Null where there were no answers. */
-    static LatencyReport ofOrNull(Figures figures) {
+    public static LatencyReport ofOrNull(Figures figures) {
         Figures.Latencies answer = figures.answer();
         return answer.p99Nanos() == 0 ? null : new LatencyReport(answer.p50Nanos() / MILLI, answer.p99Nanos() / MILLI);
     }

@@ -49,7 +49,7 @@ public record ListenerReport(
 
             List<String> pools) {
 
-        static RouteReport of(RouteConfig route) {
+        public static RouteReport of(RouteConfig route) {
             List<String> pools = route.action().pools();
             String described = route.action().describe();
             String action = described.substring(0, described.indexOf(':'));

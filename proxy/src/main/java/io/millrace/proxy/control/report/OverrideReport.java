@@ -37,7 +37,7 @@ public record OverrideReport(
         @JsonPropertyDescription("The node that took the call")
         String node) {
 
-    static OverrideReport of(PoolOverrides.Active active) {
+    public static OverrideReport of(PoolOverrides.Active active) {
         AdminOverride override = active.override();
         AdminOverride.Scope scope = override.scope();
         int slash = scope.member() == null ? 0 : scope.member().indexOf('/');

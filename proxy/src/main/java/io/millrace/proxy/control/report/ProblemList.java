@@ -1,10 +1,10 @@
 package io.millrace.proxy.control.report;
 
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** The problems of a node, as the console, {@code ctl status} and {@code top} show them. */
 @NullMarked
@@ -17,12 +17,9 @@ public record ProblemList(
     private static final int MAX_ITEMS = 100;
 
     /** A pure function of the other members, so that a client can apply it to the status of an older node. */
-    public static ProblemList of(StatusReport status) {
+    public static ProblemList of(StatusReport status, List<ProblemReport> ofFeatures) {
         List<ProblemReport> all = new ArrayList<>(CoreProblems.of(status));
-        all.addAll(DrillStatus.listProblems(status.drill()));
-        all.addAll(GtmReport.listProblems(status.gtm()));
-        all.addAll(CapacitySummary.listProblems(status.capacity()));
-        all.addAll(LinkProblems.of(status.links()));
+        all.addAll(ofFeatures);
         all.sort(Comparator.comparing(ProblemReport::severity));
         int kept = Math.min(MAX_ITEMS, all.size());
         return new ProblemList(List.copyOf(all.subList(0, kept)), all.size() - kept);

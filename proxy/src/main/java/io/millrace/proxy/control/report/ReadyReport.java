@@ -10,7 +10,7 @@ public record ReadyReport(
         @JsonPropertyDescription("Why the node is not ready; empty if it is")
         List<String> reasons) {
 
-    static ReadyReport of(List<String> reasons) {
+    public static ReadyReport of(List<String> reasons) {
         return new ReadyReport(reasons.isEmpty(), List.copyOf(reasons));
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * while reports are requested, so an unwatched node does no work for it. Threading: any.
  */
 @NullMarked
-final class RecentFailures {
+public final class RecentFailures {
 
     /** With a report every second, the window is one to two steps long. */
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -26,7 +26,7 @@ final class RecentFailures {
     private long sweptNanos;
 
     /** Notes a pool's counters. Returns null without traffic since a recent report. */
-    synchronized @Nullable Double percent(String pool, long total, long failed, long nowNanos) {
+    public synchronized @Nullable Double percent(String pool, long total, long failed, long nowNanos) {
         if (Math.abs(nowNanos - sweptNanos) > STEP_NANOS) {
             windows.values().removeIf(window -> nowNanos - window.nextStart().nanos() > MAX_AGE_NANOS);
             sweptNanos = nowNanos;

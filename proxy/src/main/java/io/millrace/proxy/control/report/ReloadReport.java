@@ -1,7 +1,6 @@
 package io.millrace.proxy.control.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.proxy.node.ReloadResult;
 import java.time.Instant;
 import java.util.List;
 

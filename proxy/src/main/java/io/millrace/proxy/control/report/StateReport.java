@@ -14,7 +14,7 @@ public record StateReport(
         @JsonPropertyDescription("Why it cannot be written, and why its file was set aside at the start")
         List<String> problems) {
 
-    static @Nullable StateReport of(@Nullable StateDirectory directory) {
+    public static @Nullable StateReport of(@Nullable StateDirectory directory) {
         return directory == null ? null : new StateReport(directory.path().toString(), directory.problems());
     }
 }

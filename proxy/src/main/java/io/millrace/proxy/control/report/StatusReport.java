@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.time.Instant;
 import java.util.List;
 
-/** All in one: what a console shows. */
+/** All in one: what a console shows. Features add their members to its JSON. */
 public record StatusReport(
         Instant at,
 
@@ -21,9 +21,6 @@ public record StatusReport(
 
         @JsonPropertyDescription("Bandwidth groups that have a listener")
         List<BandwidthGroupReport> bandwidthGroups,
-
-        @JsonPropertyDescription("Missing for a node without links")
-        List<LinkReport> links,
 
         @JsonPropertyDescription("Runtime overrides of the configuration")
         List<OverrideReport> overrides,
@@ -43,15 +40,6 @@ public record StatusReport(
         @JsonPropertyDescription("Missing for a node without a cluster")
         ClusterReport cluster,
 
-        @JsonPropertyDescription("Missing for a node without a traffic manager")
-        GtmReport gtm,
-
-        @JsonPropertyDescription("Missing unless a drill runs")
-        DrillStatus drill,
-
-        @JsonPropertyDescription("Missing if no capacity is declared")
-        CapacitySummary capacity,
-
         @JsonPropertyDescription("Missing before the first reload")
         ReloadReport lastReload,
 
@@ -59,7 +47,7 @@ public record StatusReport(
         ProblemList problems) {
 
     /** This report with the problems that follow from its other members. */
-    public StatusReport withProblems() {
+    public StatusReport withProblems(List<ProblemReport> ofFeatures) {
         return new StatusReport(
                 at,
                 uptimeMillis,
@@ -68,17 +56,13 @@ public record StatusReport(
                 pools,
                 blockedChecks,
                 bandwidthGroups,
-                links,
                 overrides,
                 holds,
                 state,
                 events,
                 sessions,
                 cluster,
-                gtm,
-                drill,
-                capacity,
                 lastReload,
-                ProblemList.of(this));
+                ProblemList.of(this, ofFeatures));
     }
 }

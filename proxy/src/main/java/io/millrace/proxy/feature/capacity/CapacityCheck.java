@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.PoolShift;

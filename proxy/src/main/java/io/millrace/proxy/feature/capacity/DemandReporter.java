@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.config.DemandReportConfig;
 import io.millrace.proxy.config.Workload;
 import java.io.IOException;
 import java.net.URI;

@@ -1,11 +1,10 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.backend.health.LinkHeadroom;
-import io.millrace.proxy.backend.health.LinkLoss;
-import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.Shortfall;
+import io.millrace.proxy.feature.links.LinkHeadroom;
+import io.millrace.proxy.feature.links.LinkLoss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

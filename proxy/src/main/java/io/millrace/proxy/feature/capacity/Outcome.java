@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.PolicyShift;

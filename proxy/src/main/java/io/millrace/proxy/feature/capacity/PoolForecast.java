@@ -1,17 +1,15 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.control.report.Percent;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.PoolPlan;
 import io.millrace.healthcheck.pool.RoutingForecast;
-import io.millrace.proxy.config.CapacityConfig;
-import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.PoolShift;
 import io.millrace.proxy.feature.capacity.Prediction.Shortfall;

@@ -1,8 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.gtm.answer.AnswerTable;
-import io.millrace.proxy.backend.health.LinkHeadroom;
-import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.feature.links.LinkHeadroom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.drill;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.proxy.config.DrillPlan;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

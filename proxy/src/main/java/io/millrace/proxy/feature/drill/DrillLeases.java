@@ -1,10 +1,8 @@
 package io.millrace.proxy.feature.drill;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.proxy.config.DrillPlanReader;
-import io.millrace.proxy.config.DrillPlanText;
 import io.millrace.proxy.control.decision.Decision;
-import io.millrace.proxy.control.decision.DrillRecords.Lease;
+import io.millrace.proxy.feature.drill.DrillRecords.Lease;
 import io.millrace.proxy.net.loop.WallClock;
 import java.time.Instant;
 import java.util.Arrays;

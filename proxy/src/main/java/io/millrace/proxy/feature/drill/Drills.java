@@ -1,21 +1,19 @@
 package io.millrace.proxy.feature.drill;
 
+import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.gtm.manager.AddressPoolDrill;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.DrillNames;
-import io.millrace.proxy.config.DrillPlan;
-import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.control.decision.Decision;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.Delivery;
-import io.millrace.proxy.control.decision.DrillRecords;
-import io.millrace.proxy.control.decision.DrillRecords.Lease;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeConditions;
+import io.millrace.proxy.feature.capacity.DrillTarget;
 import io.millrace.proxy.feature.drill.DrillEnd.Reason;
+import io.millrace.proxy.feature.drill.DrillRecords.Lease;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.security.SecureRandom;
 import java.time.ZoneOffset;
@@ -80,6 +78,8 @@ public final class Drills {
     private final DrillRecords records;
     private final NodeConditions peers;
     private final NodeHealth health;
+    private final DrilledMembers members;
+    private final LinkDrill links;
     private final DrillEvents events;
     private final List<DrillListener> listeners = new CopyOnWriteArrayList<>();
     private Map<Lease, Optional<Drill>> parsed = Map.of();
@@ -93,10 +93,12 @@ public final class Drills {
     private volatile @Nullable Running running;
     private volatile @Nullable State latest;
 
-    public Drills(DrillRecords records, NodeConditions peers, NodeHealth health) {
+    Drills(DrillRecords records, NodeConditions peers, NodeHealth health, DrilledMembers members, LinkDrill links) {
         this.records = records;
         this.peers = peers;
         this.health = health;
+        this.members = members;
+        this.links = links;
         this.events = new DrillEvents(health);
         health.alsoTrackProblems(event -> DrillEvents.isOpenAlarm(event, running()));
         records.follow(this::apply);
@@ -130,7 +132,7 @@ public final class Drills {
 
     private @Nullable List<String> tracked() {
         Config active = config;
-        return active == null ? null : active.ha().track();
+        return active == null ? null : active.virtualAddresses().track();
     }
 
     private void abortIfLastNode() {
@@ -324,7 +326,11 @@ public final class Drills {
             events.started(drill);
         }
         notifyListeners(listener -> listener.onStarted(drill, resumed));
-        health.setDrill(drill.plan(), !drill.hold(), drill.forced(), onRealFailure(drill));
+        DrillPlan plan = drill.plan();
+        members.follow(plan);
+        boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
+        health.setDrill(new InjectedFailure(plan.name(), byProbes, !drill.hold(), drill.forced(), members::contains, onRealFailure(drill)));
+        links.start(plan, onRealFailure(drill));
         injectIntoDns(drill);
         awaitsPeers = resumed;
         abortIfLastNode();
@@ -356,7 +362,9 @@ public final class Drills {
         running = null;
         notifyListeners(listener -> listener.onEnded(ended.drill(), end));
         events.ended(ended.drill(), end);
-        health.endDrill();
+        links.end();
+        health.setDrill(null);
+        members.follow((DrillPlan) null);
         injectIntoDns(null);
         latest = new State(ended.drill(), end, null);
     }

@@ -1,8 +1,7 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.config.HaConfig;
-import io.millrace.proxy.config.HaConfig.VirtualAddress;
 import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package io.millrace.proxy.feature.ha;
 
 import io.millrace.proxy.config.AdminConfig;
-import io.millrace.proxy.config.HaConfig;
-import io.millrace.proxy.config.HaConfig.VirtualAddress;
 import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.math.BigDecimal;
 import java.net.Inet4Address;
 import java.time.Duration;

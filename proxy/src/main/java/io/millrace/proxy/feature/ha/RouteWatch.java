@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.ha;
 
 import io.millrace.proxy.config.AdminConfig;
-import io.millrace.proxy.config.HaConfig.VirtualAddress;
+import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.millrace.proxy.config.OtlpConfig;
 import io.millrace.proxy.stats.trace.SpanQueue;
 import java.util.Objects;
 import java.util.function.Function;

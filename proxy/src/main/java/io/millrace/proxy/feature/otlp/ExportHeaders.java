@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.config.OtlpConfig;
 import io.millrace.proxy.config.SecretHeaders;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.millrace.proxy.config.OtlpConfig;
 import io.millrace.proxy.net.loop.WallClock;
 import io.opentelemetry.exporter.otlp.http.metrics.OtlpHttpMetricExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;

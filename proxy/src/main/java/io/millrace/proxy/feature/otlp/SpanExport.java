@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.proxy.config.OtlpConfig;
 import io.millrace.proxy.stats.trace.Span;
 import io.millrace.proxy.stats.trace.SpanQueue;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;

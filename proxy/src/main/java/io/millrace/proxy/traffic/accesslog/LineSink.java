@@ -84,7 +84,7 @@ public final class LineSink {
     }
 
     /** Queues a line, with its line feed, from a thread that is not a worker. It never waits for the destination. */
-    synchronized void writeShared(byte[] line) {
+    public synchronized void writeShared(byte[] line) {
         LineRing ring = rings[pens.length];
         if (!ring.tryOffer(line, line.length)) {
             dropped.increment();

@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import io.millrace.gtm.server.QueryLog;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ListenerConfig;
@@ -54,9 +53,9 @@ public final class LineSinks {
     public record Opened(Map<String, AccessLog> logs, Map<Key, LineSink> sinks) {
         public static final Opened NONE = new Opened(Map.of(), Map.of());
 
-        /** The DNS query log that was opened for {@code log}; null for null. */
-        public QueryLog queryLogOrNull(AccessLogConfig log) {
-            return log == null ? null : new DnsQueryLog(sinks.get(Key.of(log)), WallClock.source());
+        /** One of the further logs that were opened. */
+        public LineSink sink(AccessLogConfig log) {
+            return sinks.get(Key.of(log));
         }
     }
 
@@ -79,12 +78,12 @@ public final class LineSinks {
      * is no memory is the last thing that is tried.
      */
     public Opened open(List<ListenerConfig> listeners, String node, List<ConfigProblem> problems) {
-        return open(listeners, null, node, problems);
+        return open(listeners, List.of(), node, problems);
     }
 
-    /** Also opens the DNS query log, unless that is null. */
+    /** Also opens further logs, which any thread may write to. */
     public Opened open(
-            List<ListenerConfig> listeners, AccessLogConfig queryLog, String node, List<ConfigProblem> problems) {
+            List<ListenerConfig> listeners, List<AccessLogConfig> further, String node, List<ConfigProblem> problems) {
         Map<String, AccessLog> logs = new HashMap<>();
         Map<Key, LineSink> sinks = new LinkedHashMap<>();
         for (ListenerConfig listener : listeners) {
@@ -107,13 +106,11 @@ public final class LineSinks {
                 logs.put(listener.name(), new AccessLog(listener.name(), new LineFormat(log.format()), sink));
             }
         }
-        if (queryLog != null) {
-            openQueryLog(queryLog, node, sinks, problems);
-        }
+        further.forEach(log -> openShared(log, node, sinks, problems));
         return new Opened(Map.copyOf(logs), sinks);
     }
 
-    private void openQueryLog(
+    private void openShared(
             AccessLogConfig log, String node, Map<Key, LineSink> sinks, List<ConfigProblem> problems) {
         try {
             LineSink sink = sinks.computeIfAbsent(

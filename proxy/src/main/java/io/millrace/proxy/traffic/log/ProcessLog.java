@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.log;
 
+import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.millrace.proxy.config.LogConfig;
@@ -98,5 +99,14 @@ public final class ProcessLog {
         if (LoggerFactory.getLogger(name) instanceof Logger logger) {
             logger.setLevel(level);
         }
+    }
+
+    /**
+     * Writes what is still waiting and ends the log.
+     *
+     * <p>Limits: gives up after a second, so that a terminal that is held does not keep the process.
+     */
+    public static void flush() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
 }

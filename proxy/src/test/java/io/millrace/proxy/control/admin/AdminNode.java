@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestTransport;
 import io.millrace.proxy.testing.WireResponse;

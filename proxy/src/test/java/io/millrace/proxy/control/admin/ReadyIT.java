@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;

@@ -8,6 +8,7 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
 import com.networknt.schema.ValidationMessage;
+import io.millrace.proxy.node.admin.Service;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ final class ServedSchema {
     private ServedSchema() {}
 
     private static JsonNode document() {
-        try (InputStream in = Service.class.getResourceAsStream("openapi.json")) {
+        try (InputStream in = Route.class.getResourceAsStream("openapi.json")) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return new ObjectMapper().readTree(text.replace("#/components/schemas/", "#/$defs/"));
         } catch (IOException e) {

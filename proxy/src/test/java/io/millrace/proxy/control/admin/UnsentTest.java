@@ -2,8 +2,10 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.control.admin.AdminServer.Crew;
+import io.millrace.proxy.node.admin.Service;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -25,7 +27,7 @@ class UnsentTest {
     private final Unsent unsent = new Unsent();
     private final AdminServer server = new AdminServer(
             new Crew(null, null, null, null, null, null, unsent),
-            new Service(null, null),
+            List.of(),
             new Access(new AdminConfig(new InetSocketAddress("127.0.0.1", 9900), null, null), null, null));
 
     /** A client that takes nothing of its answer, until he is told to. */

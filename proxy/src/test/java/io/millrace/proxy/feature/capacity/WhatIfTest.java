@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.gtm.answer.AddressHealth;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.gtm.answer.Catalog;
@@ -21,7 +22,6 @@ import io.millrace.healthcheck.tier.Selection;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.DrillTarget;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
@@ -69,7 +69,7 @@ class WhatIfTest {
         return new WhatIf(new Situation(
                 List.of(new Situation.PoolState(pool.config(), pool.plan(), status)),
                 null,
-                config.capacity(),
+                config.find(CapacityConfig.class),
                 new Demand(peaks, Map.of(), Map.of(), Map.of())));
     }
 
@@ -82,12 +82,12 @@ class WhatIfTest {
                     - { name: west, addresses: [ 198.51.100.1, 198.51.100.2 ] %s }
                   services: [ { name: www.gtm.example, policies: [ %s ] } ]
                 """.formatted(east, west, policies));
-        AnswerTable table = AnswerTable.of(new Catalog(config.gtm().traffic()), GeoData.NONE, conditions);
+        AnswerTable table = AnswerTable.of(new Catalog(config.find(GtmConfig.class).traffic()), GeoData.NONE, conditions);
         return new WhatIf(new Situation(
                 List.of(),
                 table,
-                config.capacity(),
-                new DemandTracker().demand(config.capacity().demands())));
+                config.find(CapacityConfig.class),
+                new DemandTracker().demand(config.find(CapacityConfig.class).demands())));
     }
 
     private static DrillTarget endpoint(String ip) {

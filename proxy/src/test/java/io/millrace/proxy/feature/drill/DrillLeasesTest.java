@@ -3,8 +3,7 @@ package io.millrace.proxy.feature.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.proxy.config.DrillPlan;
-import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.feature.capacity.DrillTarget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

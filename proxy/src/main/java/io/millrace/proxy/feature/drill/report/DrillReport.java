@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.drill.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.drill.DrillEnd;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
 import io.millrace.proxy.control.report.Percent;
-import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.feature.drill.DrillEnd;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.report.DrillReport.Expectation;
 import io.millrace.proxy.feature.drill.report.DrillReport.FailedNode;
 import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult;

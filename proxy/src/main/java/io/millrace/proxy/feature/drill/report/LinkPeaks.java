@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.backend.health.LinkLoss;
 import io.millrace.proxy.feature.drill.report.DrillReport.LinkLoad;
+import io.millrace.proxy.feature.links.LinkLoss;
 import io.millrace.proxy.net.egress.Link;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.admin.PageStyle;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.report.DrillReport.Chart;
 import io.millrace.proxy.feature.drill.report.ReportSections.Fact;
@@ -17,22 +18,6 @@ import org.jspecify.annotations.NullMarked;
 /** A report as one HTML page without scripts or external resources. All text in it is escaped. */
 @NullMarked
 public final class ReportPage {
-    /** The source that a content security policy needs in {@code style-src} to allow the page's only style block. */
-    public static final String STYLE_SOURCE;
-
-    private static final String STYLE;
-
-    static {
-        try (InputStream in = ReportPage.class.getResourceAsStream("report.css")) {
-            byte[] css = Objects.requireNonNull(in).readAllBytes();
-            STYLE = new String(css, StandardCharsets.UTF_8);
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(css);
-            STYLE_SOURCE = "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
-        } catch (IOException | NoSuchAlgorithmException e) {
-            throw new IllegalStateException("report.css cannot be read", e);
-        }
-    }
-
     private final Markup page = new Markup();
 
     private ReportPage() {}
@@ -47,7 +32,7 @@ public final class ReportPage {
         page.add("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
                 .add("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">")
                 .add("<title>Drill %s: %s</title>", report.name(), verdict)
-                .style(STYLE)
+                .style(PageStyle.STYLE)
                 .add("</head><body><main>")
                 .add("<header><p class=\"quiet\">Millrace drill report</p><h1>%s</h1></header>", report.name())
                 .add("<div class=\"verdict %s\"><p><strong>%s</strong> %s</p>", verdict, verdict, report.summary());

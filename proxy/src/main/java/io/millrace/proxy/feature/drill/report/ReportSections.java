@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.control.report.Percent;
-import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.config.Workload.Measure;
+import io.millrace.proxy.control.report.Percent;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.report.DrillReport.AddressPoolLoad;
 import io.millrace.proxy.feature.drill.report.DrillReport.RequestCounts;
 import io.millrace.proxy.feature.drill.report.DrillReport.ShiftTimes;

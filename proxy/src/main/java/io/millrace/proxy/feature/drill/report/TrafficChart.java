@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.config.DrillPlan;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.report.DrillReport.Chart;
 import io.millrace.proxy.feature.drill.report.DrillReport.ChartLine;
 import io.millrace.proxy.feature.drill.report.DrillReport.ShiftTimes;

@@ -2,11 +2,11 @@ package io.millrace.proxy.feature.drill.report;
 
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.PoolStatus;
-import io.millrace.proxy.backend.health.LinkHeadroom;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.Prediction;
+import io.millrace.proxy.feature.drill.DrillPlan;
+import io.millrace.proxy.feature.links.LinkHeadroom;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;

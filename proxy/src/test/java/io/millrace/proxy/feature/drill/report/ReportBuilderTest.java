@@ -4,10 +4,10 @@ import static io.millrace.proxy.feature.drill.report.SimulatedNode.EXPIRED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.millrace.proxy.config.DrillPlan;
-import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.feature.capacity.DrillTarget;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.report.DrillReport.Expectation;
 import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult;
 import io.millrace.proxy.feature.drill.report.DrillReport.ShiftTimes;

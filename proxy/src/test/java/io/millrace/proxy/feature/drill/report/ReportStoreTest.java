@@ -2,8 +2,8 @@ package io.millrace.proxy.feature.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.DrillPlan;
 import io.millrace.proxy.feature.drill.Drill;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.report.DrillReport.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.drill.report;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.proxy.config.DrillPlan;
-import io.millrace.proxy.config.DrillTarget;
+import io.millrace.proxy.feature.capacity.DrillTarget;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
+import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.time.Duration;
 import java.time.Instant;

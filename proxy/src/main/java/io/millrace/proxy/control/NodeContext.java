@@ -1,0 +1,58 @@
+package io.millrace.proxy.control;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.traffic.accesslog.LineSink;
+import io.millrace.proxy.backend.health.NodeHealth;
+import java.util.List;
+import java.util.function.Supplier;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.proxy.control.report.InForce;
+
+/**
+ * What a feature may use of its node.
+ *
+ * <p>Threading: any thread but a worker.
+ */
+@NullMarked
+public interface NodeContext {
+
+    /** The active configuration with its listeners and pools. A starting node has neither of those yet. */
+    InForce active();
+
+    /** Waits for the end of a reload under way, and delays the next one while {@code reader} runs. */
+    <T> T betweenReloads(Supplier<T> reader);
+
+    /** Whether the node has started and is not stopping. */
+    boolean serving();
+
+    boolean stopping();
+
+    /** Whether it serves and nothing in its cluster keeps clients away from it. */
+    boolean ready();
+
+    NodeHealth health();
+
+    NodeDecisions decisions();
+
+    Workers workers();
+
+    /** The probes that one health checker may run at a time, given the limit on file descriptors. */
+    int maxProbes();
+
+    /** All metrics, up to this moment. */
+    MeterRegistry metrics();
+
+    /** One of the {@link FeaturePart#logs} of the configuration that is being prepared. */
+    LineSink log(AccessLogConfig log);
+
+    /** The parts of this type, in the order of the list of features. */
+    <T> List<T> parts(Class<T> type);
+
+    /** A feature's own part, or that of a feature before it. */
+    default <T extends FeaturePart> T part(Class<T> type) {
+        return parts(type).get(0);
+    }
+}

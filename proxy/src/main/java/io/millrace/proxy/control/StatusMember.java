@@ -1,0 +1,60 @@
+package io.millrace.proxy.control;
+
+import io.millrace.proxy.control.client.Line;
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
+import java.util.List;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.report.ProblemReport;
+import java.util.Objects;
+import com.fasterxml.jackson.core.type.TypeReference;
+
+/**
+ * A feature's member of {@code GET /status}, with what follows from it. All but {@link #read} are pure functions of the
+ * report, because {@code ctl} applies them to the response of a node.
+ *
+ * @param <T> its report
+ */
+@NullMarked
+public abstract class StatusMember<T> extends TypeReference<T> {
+
+    private final String name;
+    private final String description;
+
+    /** @param description for the OpenAPI document; it says when the member is missing */
+    protected StatusMember(String name, String description) {
+        this.name = name;
+        this.description = description;
+    }
+
+    /** Those of all features. */
+    public static List<StatusMember<?>> all() {
+        return Extensions.of(Feature.class).stream()
+                .<StatusMember<?>>map(Feature::statusMember)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    public final String name() {
+        return name;
+    }
+
+    public final String description() {
+        return description;
+    }
+
+    /** Returns null to leave the member out. */
+    public abstract @Nullable T read(NodeContext node);
+
+    public abstract List<ProblemReport> problems(T report);
+
+    /** What {@code ctl status} prints above the pools. */
+    public List<Line> summary(T report) {
+        return List.of();
+    }
+
+    /** What {@code ctl status} prints below the pools. */
+    public List<Line> table(T report) {
+        return List.of();
+    }
+}

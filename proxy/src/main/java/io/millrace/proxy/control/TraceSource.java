@@ -1,0 +1,15 @@
+package io.millrace.proxy.control;
+
+import io.millrace.proxy.traffic.http.Tracing;
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.config.Config;
+
+/** A part that has requests traced. */
+@NullMarked
+public interface TraceSource {
+
+    /** How a listener traces its requests; null if it does not. */
+    @Nullable
+    Tracing tracing(Config config, String listener);
+}

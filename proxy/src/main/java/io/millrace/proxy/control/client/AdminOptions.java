@@ -1,0 +1,107 @@
+package io.millrace.proxy.control.client;
+
+import io.millrace.proxy.net.tls.PemContext;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** Where the admin API of a node is, and how one gets in. */
+public final class AdminOptions {
+
+    private static final String TOKEN = "MILLRACE_TOKEN";
+
+    @Option(
+            names = "--address",
+            paramLabel = "URL",
+            scope = ScopeType.INHERIT,
+            defaultValue = "http://127.0.0.1:9900",
+            description = "URL of the node's admin API (default: ${DEFAULT-VALUE}).")
+    private String address;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "File that contains your bearer token (default: the token in " + TOKEN + ").")
+    private Path tokenFile;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "CA that signed the node's certificate (default: the system's trust store).")
+    private Path ca;
+
+    @Option(
+            names = "--certificate",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "Client certificate for mTLS. Needs --key unless the file also contains the key.")
+    private Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "Private key for --certificate.")
+    private Path key;
+
+    /** The way to the node. Errors: for an address or a file that cannot be used. */
+    public AdminClient client() throws CommandFailure {
+        if (certificate == null && key != null) {
+            throw CommandFailure.misused("--key needs --certificate");
+        }
+        return new AdminClient(uri(), tokenOrNull(), tlsOrNull());
+    }
+
+    private URI uri() throws CommandFailure {
+        String full = address.contains("://") ? address : "http://" + address;
+        try {
+            URI uri = URI.create(full.endsWith("/") ? full.substring(0, full.length() - 1) : full);
+            if (uri.getHost() != null && uri.getScheme().matches("https?")) {
+                return uri;
+            }
+        } catch (IllegalArgumentException ignored) {
+            // Told of below, like what is an address of something else.
+        }
+        throw CommandFailure.misused("--address: \"" + address + "\" (expected: such as http://127.0.0.1:9900)");
+    }
+
+    private String tokenOrNull() throws CommandFailure {
+        String token = tokenFile == null ? System.getenv(TOKEN) : lastWord(tokenFile);
+        if (token != null && !token.matches("[\\x21-\\x7e]+")) {
+            throw CommandFailure.misused((tokenFile == null ? TOKEN : tokenFile) + ": no token (expected: one word)");
+        }
+        return token;
+    }
+
+    /** The token of a file that has nothing else, or of the first line of a node's own file of tokens. */
+    private static String lastWord(Path file) throws CommandFailure {
+        try {
+            String line = Files.readString(file)
+                    .lines()
+                    .map(String::strip)
+                    .filter(each -> !each.isEmpty() && each.charAt(0) != '#')
+                    .findFirst()
+                    .orElse("");
+            return line.replaceFirst(".*\\s", "");
+        } catch (IOException unreadable) {
+            throw CommandFailure.misused("--token-file: cannot be read: " + unreadable.getMessage());
+        }
+    }
+
+    private SSLContext tlsOrNull() throws CommandFailure {
+        if (ca == null && certificate == null) {
+            return null;
+        }
+        try {
+            return PemContext.of(ca, certificate, key);
+        } catch (IOException unusable) {
+            throw CommandFailure.misused(unusable.getMessage());
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.millrace.proxy.control.client;
+
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.report.ChangeReport;
+import io.millrace.proxy.control.report.DeliveryReport;
+import io.millrace.proxy.control.report.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** What {@code ctl} prints about the nodes that a change has reached, and about a failure to store it. */
+@NullMarked
+public final class DeliveryLines {
+
+    private DeliveryLines() {}
+
+    /** The lines for a response; none if it was no change, or if the change was for one node and went well. */
+    static List<Line> of(ChangeReport change) {
+        List<Line> lines = new ArrayList<>();
+        if (change.delivery() != null) {
+            lines.addAll(of(change.delivery(), "it runs an older version; repeat the command there"));
+        }
+        lines.addAll(warnings(change.warnings()));
+        return lines;
+    }
+
+    /** The lines for a delivery, with what an older version means for this change. */
+    public static List<Line> of(DeliveryReport delivery, String olderVersion) {
+        List<Line> lines = new ArrayList<>();
+        if (delivery.scope() == OverrideScope.CLUSTER) {
+            lines.add(Line.plain("confirmed by " + Words.list(delivery.confirmed())));
+        }
+        for (DeliveryReport.UnconfirmedNode node : delivery.unconfirmed()) {
+            String why = switch (Objects.requireNonNullElse(node.reason(), DeliveryReport.Unconfirmed.TIMEOUT)) {
+                case UNREACHABLE -> "unreachable; it gets the change when it returns";
+                case OLDER_VERSION -> olderVersion;
+                case TIMEOUT -> "no reply in time; it gets the change when it catches up";
+            };
+            lines.add(new Line(Tone.WARN, "not confirmed by " + node.node() + ": " + why));
+        }
+        if (delivery.storeProblem() != null) {
+            lines.add(new Line(Tone.BAD, "not stored: " + delivery.storeProblem()));
+        }
+        return lines;
+    }
+
+    public static List<Line> warnings(List<String> warnings) {
+        return warnings.stream().map(warning -> new Line(Tone.WARN, "warning: " + warning)).toList();
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.proxy.control.client;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamReadException;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.millrace.proxy.control.report.Words;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the response of a node of any release as a report record. An unknown member is ignored, and an unknown
+ * constant is null. A missing list is empty, and any other missing member is null, 0 or false.
+ */
+@NullMarked
+public final class ReportReader {
+
+    public static final ObjectMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .withConfigOverride(List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+            .addHandler(new Constants())
+            .addModule(new SimpleModule().addDeserializer(Instant.class, new Instants()))
+            .build();
+
+    private ReportReader() {}
+
+    static <T> T read(String json, Class<T> type) throws CommandFailure {
+        try {
+            T report = MAPPER.readValue(json, type);
+            if (report == null) {
+                throw unexpected("is empty");
+            }
+            return report;
+        } catch (StreamReadException notJson) {
+            throw unexpected("is no JSON");
+        } catch (JsonProcessingException other) {
+            throw unexpected("is no " + type.getSimpleName());
+        }
+    }
+
+    /** One member of a response; null if it is missing. */
+    public static <T> @Nullable T member(String json, String name, TypeReference<T> type) throws CommandFailure {
+        try (JsonParser in = MAPPER.createParser(json)) {
+            for (in.nextToken(); in.nextFieldName() != null; in.skipChildren()) {
+                in.nextToken();
+                if (name.equals(in.currentName())) {
+                    return MAPPER.readValue(in, type);
+                }
+            }
+            return null;
+        } catch (IOException other) {
+            throw unexpected("has an unknown form of " + name);
+        }
+    }
+
+    public static CommandFailure unexpected(String what) {
+        return CommandFailure.failed(
+                "the answer " + what + " (expected: --address names an admin listener of Millrace)");
+    }
+
+    /** Jackson asks this for each constant, because the API does not write them by their Java names. */
+    private static final class Constants extends DeserializationProblemHandler {
+        @Override
+        public @Nullable Object handleWeirdStringValue(
+                DeserializationContext context, Class<?> type, String word, String failure) {
+            if (!type.isEnum()) {
+                return NOT_HANDLED;
+            }
+            return Stream.of(type.getEnumConstants())
+                    .filter(constant -> Words.word((Enum<?>) constant).equals(word))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    private static final class Instants extends JsonDeserializer<Instant> {
+        @Override
+        public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return Instant.parse(in.getText());
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.millrace.proxy.control.decision;
+
+import io.micrometer.core.instrument.Tags;
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.config.ClusterConfig;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.net.loop.Clocks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The overrides and failback holds of a node. They are loaded before it joins its cluster and before it has pools. */
+@NullMarked
+public final class NodeDecisions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDecisions.class);
+
+    private final @Nullable Path stateDir;
+    private final boolean inCluster;
+    private final Decisions decisions;
+    private final NodeConditions peers;
+    private final PoolOverrides overrides;
+    private final PoolHolds holds;
+
+    public NodeDecisions(Config config, NodeHealth health) {
+        this(config, health, OnDemandThread.named("millrace-decisions"), Clocks.SYSTEM);
+    }
+
+    NodeDecisions(Config config, NodeHealth health, ScheduledExecutorService thread, Clocks clocks) {
+        ClusterConfig cluster = config.cluster();
+        inCluster = cluster != null;
+        stateDir = config.node().stateDir();
+        decisions =
+                new Decisions(config.node().name(), cluster == null ? null : cluster.name(), stateDir, thread, clocks);
+        peers = new NodeConditions(decisions);
+        decisions.defaultScope(defaultScope(config));
+        overrides = new PoolOverrides(decisions, health);
+        holds = new PoolHolds(decisions, health, overrides, peers);
+    }
+
+    private static OverrideScope defaultScope(Config config) {
+        return config.cluster() == null ? OverrideScope.NODE : config.cluster().overrides();
+    }
+
+    /** Takes a configuration that has become active. */
+    public void onConfig(Config next) {
+        if (next.cluster() != null) {
+            decisions.defaultScope(defaultScope(next));
+        }
+        if (!Objects.equals(stateDir, next.node().stateDir())) {
+            LOG.warn("node: a change of state-dir takes effect with the next start");
+        }
+    }
+
+    /** Whether the node was started in a cluster. A reload does not change that. */
+    public boolean inCluster() {
+        return inCluster;
+    }
+
+    public NodeConditions peers() {
+        return peers;
+    }
+
+    public PoolOverrides overrides() {
+        return overrides;
+    }
+
+    public PoolHolds holds() {
+        return holds;
+    }
+
+    /** Null without {@code node.state-dir}. */
+    public @Nullable StateDirectory directory() {
+        return decisions.directory();
+    }
+
+    public Decisions store() {
+        return decisions;
+    }
+
+    public void close() {
+        decisions.close();
+    }
+}

@@ -1,0 +1,72 @@
+package io.millrace.proxy.feature.capacity;
+
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.config.CrossChecks;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.ConfigSpec;
+import io.millrace.proxy.control.NodeContext;
+import java.util.List;
+import io.millrace.proxy.control.Feature;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.FeaturePart;
+
+/** Peak demand, and whether the rest would carry it after any one loss. */
+@NullMarked
+public final class CapacityFeature implements Feature {
+
+    @Override
+    public List<Key<?>> keys(Place place) {
+        return switch (place) {
+            case TOP_LEVEL -> List.of(DemandReportSpec.DEMAND_REPORT);
+            case POOL -> List.of();
+            case ZONE -> List.of(CapacitySpec.OF_ZONE);
+            case ENDPOINT -> List.of(CapacitySpec.OF_ENDPOINT);
+        };
+    }
+
+    @Override
+    public void check(Values root, Reading reading) {
+        CrossChecks.present(root.items(ConfigSpec.POOLS)).forEach(pool -> CapacitySpec.check(pool.value(), reading));
+        DemandReportSpec.check(root, reading);
+    }
+
+    @Override
+    public CapacityConfig build(Values root, Reading reading) {
+        return CapacitySpec.build(root);
+    }
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new NodeCapacity(node);
+    }
+
+    @Override
+    public List<Route> routes(NodeContext node) {
+        return new CapacityRoutes(node).routes();
+    }
+
+    @Override
+    public StatusMember<CapacitySummary> statusMember() {
+        return new StatusMember<CapacitySummary>("capacity", "Missing if no capacity is declared") {
+            @Override
+            public @Nullable CapacitySummary read(NodeContext node) {
+                return CapacitySummary.of(node.part(NodeCapacity.class).latest());
+            }
+
+            @Override
+            public List<ProblemReport> problems(CapacitySummary report) {
+                return CapacitySummary.listProblems(report);
+            }
+        };
+    }
+
+    @Override
+    public List<Object> ctlCommands() {
+        return List.of(new CapacityCommand());
+    }
+}

@@ -1,0 +1,96 @@
+package io.millrace.proxy.feature.capacity;
+
+import io.millrace.proxy.feature.gtm.NodeGtm;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.gtm.answer.AnswerTable;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.feature.gtm.ActiveGtm;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.sessionsync.shared.NodeReports;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Feeds a node's {@link DemandTracker} with its own load and that of its cluster. Threading: the capacity thread. */
+@NullMarked
+final class DemandSampling {
+    private static final int DEMAND_TOPIC = 4;
+
+    private final NodeContext node;
+    private final DemandTracker tracker;
+    private final LoadSampler sampler = new LoadSampler(NanoClock.now());
+    private volatile @Nullable DemandReporter reporter;
+    private @Nullable AnswerTable answers;
+    private Map<String, Integer> receivingFailover = Map.of();
+
+    DemandSampling(NodeContext node, DemandTracker tracker) {
+        this.node = node;
+        this.tracker = tracker;
+    }
+
+    /** Call once per second. */
+    void sample() {
+        InForce running = node.active();
+        Config config = running.config();
+        node.workers().ledger().addUp(NanoClock.now());
+        long nowNanos = NanoClock.now();
+        Map<String, Workload> loads = sampler.sample(running.pools(), nowNanos);
+        report(config, loads, nowNanos);
+        followFailovers(nowNanos);
+        boolean inCluster = node.decisions().inCluster();
+        NodeReports reports = node.decisions().store().shared().reports();
+        tracker.onTick(new DemandTracker.Tick(
+                Objects.requireNonNullElse(config.node().zone(), ""),
+                loads,
+                running.pools().stream()
+                        .filter(pool -> inCluster && pool.plan().tiers().preferLocal())
+                        .map(Pool::name)
+                        .collect(Collectors.toSet()),
+                answers != null,
+                reports.current(DEMAND_TOPIC),
+                WallClock.source().millis(),
+                nowNanos));
+        if (inCluster) {
+            reports.publish(DEMAND_TOPIC, tracker.message(NodeReports.MAX_BYTES));
+        }
+    }
+
+    private void report(Config config, Map<String, Workload> loads, long nowNanos) {
+        DemandReportConfig wanted = config.find(CapacityConfig.class).report();
+        DemandReporter active = reporter;
+        if (!Objects.equals(wanted, active == null ? null : active.config())) {
+            stopReporting();
+            active = wanted == null
+                    ? null
+                    : new DemandReporter(wanted, config.node().name(), tracker);
+            reporter = active;
+        }
+        if (active != null) {
+            active.onSample(loads, nowNanos);
+        }
+    }
+
+    /** Threading: any thread. */
+    void stopReporting() {
+        DemandReporter active = reporter;
+        if (active != null) {
+            active.close();
+        }
+    }
+
+    private void followFailovers(long nowNanos) {
+        ActiveGtm gtm = NodeGtm.active(node);
+        AnswerTable table = gtm == null ? null : gtm.manager().status().table();
+        if (!Objects.equals(table, answers)) {
+            answers = table;
+            receivingFailover = table == null ? Map.of() : WhatIf.receivingFailover(table);
+        }
+        tracker.receivingFailover(receivingFailover, nowNanos);
+    }
+}

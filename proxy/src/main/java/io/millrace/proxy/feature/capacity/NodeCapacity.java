@@ -1,0 +1,228 @@
+package io.millrace.proxy.feature.capacity;
+
+import io.millrace.proxy.feature.gtm.NodeGtm;
+import java.util.Objects;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.feature.links.NodeLinks;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import io.millrace.proxy.control.OverrideReview;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.gtm.answer.AnswerTable;
+import io.millrace.healthcheck.event.Change;
+import io.millrace.healthcheck.pool.MemberPlan;
+import io.millrace.healthcheck.pool.PoolStatus;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.feature.capacity.Situation.PoolState;
+import io.millrace.proxy.feature.drill.Drill;
+import io.millrace.proxy.feature.gtm.ActiveGtm;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Rounds;
+import io.millrace.proxy.net.loop.WallClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The peak demand and the capacity check of a node. Its thread samples the load each second. It repeats the check, with
+ * metrics and alarms, only while the configuration declares a capacity.
+ *
+ * <p>Threading: any thread but a worker or the health loop.
+ */
+@NullMarked
+public final class NodeCapacity implements FeaturePart, OverrideReview {
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The check of a large configuration is repeated less often, so that it takes 5 % of a core at most. */
+    private static final int PAUSE_PER_CHECK_TIME = 20;
+
+    private final NodeContext node;
+    private final DemandTracker tracker = new DemandTracker();
+    private final DemandSampling sampling;
+    private final CapacityMetrics metrics;
+    private final CapacityAlarms alarms = new CapacityAlarms();
+    private final Rounds rounds = new Rounds("millrace-capacity", SAMPLE_NANOS, SAMPLE_NANOS, this::round);
+    private volatile @Nullable PeakFile file;
+    private volatile @Nullable CapacityCheck latest;
+    private volatile Supplier<@Nullable String> runningDrill = () -> null;
+    private long nextCheckNanos = NanoClock.now();
+    private long nextSaveNanos = NanoClock.now();
+    private long lastCheckTookNanos;
+
+    NodeCapacity(NodeContext node) {
+        this.node = node;
+        this.sampling = new DemandSampling(node, tracker);
+        this.metrics = new CapacityMetrics(new Registration(node.metrics()));
+    }
+
+    @Override
+    public void onStarted() {
+        StateDirectory directory = node.decisions().directory();
+        if (directory != null) {
+            PeakFile stored = new PeakFile(directory.path(), tracker);
+            stored.load(WallClock.source().millis());
+            file = stored;
+        }
+        node.health().alsoTrackProblems(alarms::isOpen);
+        refresh();
+        rounds.start();
+    }
+
+    /** Predicts from the health, overrides and peak demand of this moment. */
+    public WhatIf whatIf() {
+        return whatIf(pools(), answers());
+    }
+
+    @Override
+    public UnaryOperator<Object> before(Subject subject) {
+        Supplier<WhatIf> whatIf = switch (subject) {
+            case POOLS -> () -> whatIf(pools(), null);
+            case DNS -> () -> whatIf(List.of(), answers());
+        };
+        return new OverloadWarnings(whatIf)::addTo;
+    }
+
+    /** Marks the alarms with the drill that {@code name} returns, if any. */
+    public void markDrills(Supplier<@Nullable String> name) {
+        runningDrill = name;
+    }
+
+    private WhatIf whatIf(List<PoolState> pools, @Nullable AnswerTable answers) {
+        CapacityConfig capacity = config();
+        return new WhatIf(new Situation(
+                pools,
+                answers,
+                capacity,
+                tracker.demand(capacity.demands()),
+                node.part(NodeLinks.class).health().headroom()));
+    }
+
+    /** Runs the N-1 check now. */
+    public CapacityCheck check() {
+        return CapacityCheck.of(whatIf(), config().declared(), tracker.nodes());
+    }
+
+    /** The result of the last repeated check; null if no capacity is declared. */
+    public @Nullable CapacityCheck latest() {
+        return latest;
+    }
+
+    /** Takes a balancer's report of its load. Returns false if there are too many reports. */
+    public boolean reportDemand(String addressPool, String balancer, Workload load, Duration validity) {
+        return tracker.report(addressPool, balancer, load, NanoClock.now() + validity.toNanos());
+    }
+
+    /** The load that the balancers of each address pool report now. */
+    public Map<String, Workload> reportedLoads() {
+        return tracker.demand(Map.of()).reported();
+    }
+
+    /** Forgets the peak demand, on all nodes of a cluster. */
+    public void resetPeaks() {
+        tracker.reset(WallClock.source().millis());
+    }
+
+    private boolean round() {
+        if (rounds.ending()) {
+            return true;
+        }
+        sampling.sample();
+        long beganNanos = NanoClock.now();
+        if (beganNanos - nextCheckNanos >= 0 && node.serving()) {
+            refresh();
+            raiseAlarms();
+            // The shorter of two times, so that one pause of the process does not suspend the check.
+            long tookNanos = NanoClock.now() - beganNanos;
+            nextCheckNanos = beganNanos + PAUSE_PER_CHECK_TIME * Math.min(tookNanos, lastCheckTookNanos);
+            lastCheckTookNanos = tookNanos;
+        }
+        if (beganNanos - nextSaveNanos >= 0) {
+            nextSaveNanos = beganNanos + SAVE_NANOS;
+            save();
+        }
+        return true;
+    }
+
+    private void refresh() {
+        CapacityCheck check = config().declared() ? check() : null;
+        latest = check;
+        metrics.show(check);
+    }
+
+    private void raiseAlarms() {
+        List<Change> events = alarms.next(latest, runningDrill.get());
+        if (!events.isEmpty() && !rounds.ending()) {
+            node.health()
+                    .wire()
+                    .loop()
+                    .execute(() ->
+                            events.forEach(event -> node.health().journal().record(event, NanoClock.now())));
+        }
+    }
+
+    private void save() {
+        PeakFile stored = file;
+        if (stored != null) {
+            stored.save();
+        }
+    }
+
+    /** Must run before the state directory is released. */
+    @Override
+    public void close() {
+        rounds.end(SAMPLE_NANOS);
+        sampling.stopReporting();
+        save();
+    }
+
+    private CapacityConfig config() {
+        return node.active().config().find(CapacityConfig.class);
+    }
+
+    private @Nullable AnswerTable answers() {
+        ActiveGtm gtm = NodeGtm.active(node);
+        return gtm == null ? null : gtm.manager().status().table();
+    }
+
+    private List<PoolState> pools() {
+        List<PoolState> pools = readPools();
+        if (pools != null || node.stopping()) {
+            return Objects.requireNonNullElse(pools, List.of());
+        }
+        return node.betweenReloads(() -> Objects.requireNonNullElse(readPools(), List.<PoolState>of()));
+    }
+
+    /** Returns null if a reload has changed the pools between the two reads. */
+    private @Nullable List<PoolState> readPools() {
+        List<Pool> running = node.active().pools();
+        Map<String, PoolStatus> statuses = new HashMap<>();
+        node.health().pools().forEach(status -> statuses.put(status.name(), status));
+        List<PoolState> pools = new ArrayList<>();
+        for (Pool pool : running) {
+            PoolStatus status = statuses.get(pool.name());
+            if (status == null || !sameMembers(pool, status)) {
+                return null;
+            }
+            pools.add(new PoolState(pool.config(), pool.plan(), status));
+        }
+        return pools;
+    }
+
+    private static boolean sameMembers(Pool pool, PoolStatus status) {
+        return pool.plan().members().stream()
+                .map(MemberPlan::name)
+                .toList()
+                .equals(status.members().stream()
+                        .map(member -> member.plan().name())
+                        .toList());
+    }
+}

@@ -1,0 +1,184 @@
+package io.millrace.proxy.feature.gtm;
+
+import java.util.LinkedHashMap;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.control.Registration;
+import java.util.Map;
+import io.millrace.proxy.config.VirtualAddresses;
+import java.util.function.Consumer;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.RecoveryPart;
+import java.util.Set;
+import io.millrace.proxy.net.tls.FromFiles;
+import java.util.List;
+import java.util.stream.Stream;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.gtm.server.DnsServer;
+import io.millrace.gtm.server.DnsSettings;
+import io.millrace.gtm.server.QueryLog;
+import io.millrace.gtm.zone.Zones;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.control.NodePart;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.loop.WallClock;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The traffic manager of a node: its DNS server, and its health checks on the node's health thread. Neither exists while
+ * the configuration has no {@code gtm} section.
+ */
+@NullMarked
+public final class NodeGtm implements FeaturePart {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeGtm.class);
+
+    private final NodeHealth health;
+    private final NodeContext node;
+    private final GtmDecisions decisions;
+    private volatile @Nullable ActiveGtm active;
+
+    NodeGtm(NodeContext node) {
+        this.node = node;
+        this.health = node.health();
+        this.decisions = new GtmDecisions(node.decisions(), health);
+    }
+
+    /** The traffic manager of a node; null if it has none. Threading: any thread. */
+    public static @Nullable ActiveGtm active(NodeContext node) {
+        return node.part(NodeGtm.class).active;
+    }
+
+    public GtmDecisions decisions() {
+        return decisions;
+    }
+
+    @Override
+    public RecoveryPart recovery() {
+        return decisions;
+    }
+
+    @Override
+    public List<FromFiles> watchedFiles(Config next) {
+        GtmConfig config = GtmConfig.of(next);
+        return config == null
+                ? List.of()
+                : config.caFiles().entrySet().stream()
+                        .map(pool -> health.trusted(new FromFiles.Owner("health check of address pool", pool.getKey()), pool.getValue()))
+                        .toList();
+    }
+
+    @Override
+    public List<AccessLogConfig> logs(Config next) {
+        GtmConfig config = GtmConfig.of(next);
+        return Stream.ofNullable(config == null ? null : config.server().queryLog()).toList();
+    }
+
+    @Override
+    public Map<Object, Consumer<Registration>> metrics() {
+        ActiveGtm running = active;
+        return running == null ? Map.of() : GtmMetrics.of(running);
+    }
+
+    @Override
+    public Map<String, String> blockedChecks() {
+        Map<String, String> blocked = new LinkedHashMap<>();
+        ActiveGtm running = active;
+        if (running != null) {
+            running.manager().blockedChecks().forEach((pool, reason) -> blocked.put("address pool " + pool, reason));
+        }
+        return blocked;
+    }
+
+    @Override
+    public Prepared<Void> prepare(Config next) throws ConfigChangeException {
+        GtmConfig config = GtmConfig.of(next);
+        if (config == null) {
+            return Prepared.onCommit(this::close);
+        }
+        ActiveGtm running = active;
+        TrafficManager manager = running == null ? newManager() : running.manager();
+        DnsServer server = running == null ? newServer() : running.server();
+        Runnable closeIfNew = () -> {
+            if (running == null) {
+                server.close();
+                manager.close();
+            }
+        };
+        try {
+            TrafficManager.Prepared traffic = manager.prepare(config.traffic());
+            Zones zones = Zones.of(config.server().domains(), traffic.resolvers());
+            DnsServer.Prepared dns = server.prepare(settings(config, next.virtualAddresses()), zones);
+            ActiveGtm prepared = new ActiveGtm(config, zones, manager, server);
+            return new Prepared<>(null, () -> commit(prepared, traffic, dns), () -> {
+                dns.abort();
+                closeIfNew.run();
+            });
+        } catch (IOException | IllegalArgumentException e) {
+            closeIfNew.run();
+            throw new ConfigChangeException("gtm: " + e.getMessage());
+        }
+    }
+
+    private DnsSettings settings(GtmConfig config, VirtualAddresses ha) {
+        AccessLogConfig log = config.server().queryLog();
+        return config.server()
+                .settings(config.binds(), log == null ? null : new DnsQueryLog(node.log(log), WallClock.source()))
+                .withVirtualAddresses(Set.copyOf(ha.ips()));
+    }
+
+    private DnsServer newServer() {
+        List<Worker> workers = node.workers().all();
+        return new DnsServer(workers.size(), workers.get(0).transport() != Transport.NIO);
+    }
+
+    private TrafficManager newManager() {
+        TrafficManager manager = new TrafficManager(
+                health.wire(), health.prober(), NanoClock::now, WallClock.source(), Seeds.next(), node.maxProbes());
+        manager.listen(events -> GtmEvents.record(events, health.journal(), NanoClock.now()));
+        return manager;
+    }
+
+    private void commit(ActiveGtm next, TrafficManager.Prepared traffic, DnsServer.Prepared dns) {
+        active = next;
+        health.trackProblems(event -> GtmEvents.isOpen(event, next.manager()));
+        decisions.commitTraffic(next.manager(), traffic, next.config().downQuorum());
+        dns.commit();
+        health.refreshProblems();
+        LOG.info(
+                "traffic manager on {} (UDP and TCP): {} domains, {} address pools, {} services",
+                next.server().addresses().stream().map(IpLiteral::textWithPort).collect(Collectors.joining(", ")),
+                next.config().server().domains().size(),
+                next.config().traffic().pools().size(),
+                next.config().traffic().services().size());
+    }
+
+    /** Must run before the health thread ends. */
+    @Override
+    public void close() {
+        ActiveGtm running = active;
+        if (running != null) {
+            active = null;
+            running.server().close();
+            decisions.detachTraffic();
+            running.manager().close();
+            health.trackProblems(event -> false);
+            health.refreshProblems();
+            LOG.info("traffic manager stopped");
+        }
+    }
+}

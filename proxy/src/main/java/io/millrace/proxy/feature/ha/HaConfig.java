@@ -1,0 +1,76 @@
+package io.millrace.proxy.feature.ha;
+
+import java.util.Objects;
+import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.IpLiteral;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The virtual addresses in front of all nodes, and how Keepalived or BIRD moves them.
+ *
+ * @param track the pools for which a node gives the addresses up; null for the loss of all pools together
+ */
+@NullMarked
+public record HaConfig(
+        List<VirtualAddress> addresses,
+        @Nullable Vrrp vrrp,
+        @Nullable Bgp bgp,
+        @Nullable List<String> track) implements VirtualAddresses {
+
+    /** For a file without an {@code ha} section. */
+    public static final HaConfig NONE = new HaConfig(List.of(), null, null, List.of());
+
+    public HaConfig {
+        addresses = List.copyOf(addresses);
+    }
+
+    public static HaConfig of(Config config) {
+        return Objects.requireNonNullElse(config.find(HaConfig.class), NONE);
+    }
+
+    @Override
+    public List<InetAddress> ips() {
+        return addresses.stream().map(VirtualAddress::ip).toList();
+    }
+
+    /** An address with the prefix length of its network. */
+    public record VirtualAddress(InetAddress ip, int prefixBits) {
+        @Override
+        public String toString() {
+            return IpLiteral.text(ip) + "/" + prefixBits;
+        }
+    }
+
+    /**
+     * One VRRP group.
+     *
+     * @param peers the other nodes' addresses for unicast; empty for multicast
+     */
+    public record Vrrp(
+            String interfaceName,
+            int routerId,
+            int priority,
+            Duration interval,
+            boolean preempt,
+            List<InetAddress> peers) {}
+
+    /**
+     * The BGP sessions of this node.
+     *
+     * @param routerId null to let BIRD choose
+     * @param bfd the BFD interval; null for no BFD
+     */
+    public record Bgp(
+            long localAs,
+            @Nullable InetAddress routerId,
+            List<Neighbor> neighbors,
+            @Nullable Duration bfd) {}
+
+    /** A router that is told about the addresses of its own family. */
+    public record Neighbor(InetAddress address, long as) {}
+}

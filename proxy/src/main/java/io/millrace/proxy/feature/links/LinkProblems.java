@@ -1,0 +1,71 @@
+package io.millrace.proxy.feature.links;
+
+import io.millrace.healthcheck.link.LinkState;
+import io.millrace.proxy.feature.links.LinkStatus;
+import io.millrace.proxy.feature.links.LinkReport.LinkDrain;
+import io.millrace.proxy.feature.links.LinkReport.LinkRole;
+import io.millrace.proxy.feature.links.LinkReport.LinkToZone;
+import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the problems of links from their reports. */
+@NullMarked
+public final class LinkProblems {
+
+    private LinkProblems() {}
+
+    public static List<ProblemReport> of(List<LinkReport> links) {
+        List<ProblemReport> found = new ArrayList<>();
+        Set<String> onBackup = new TreeSet<>();
+        for (LinkReport link : links) {
+            String name = "link " + link.name();
+            if (isFailed(link)) {
+                Severity severity = link.state() == LinkStatus.State.DOWN ? Severity.CRITICAL : Severity.WARNING;
+                found.add(ProblemReport.of(name, severity, name + ": " + failure(link)));
+            }
+            if (link.warning() != null) {
+                found.add(ProblemReport.of("load of " + name, Severity.WARNING, link.warning()));
+            }
+            LinkDrain drain = link.override();
+            if (drain != null) {
+                String text = name + ": draining" + Words.whoAndWhy(drain.until(), drain.by(), drain.reason())
+                        + Words.where(drain.scope(), drain.node());
+                found.add(ProblemReport.of(Severity.MANUAL, text).offering("restore-link", null, null, link.name()));
+            }
+            link.zones().stream()
+                    .filter(zone -> zone.active() && zone.role() == LinkRole.BACKUP)
+                    .forEach(zone -> onBackup.add(zoneName(zone)));
+        }
+        onBackup.forEach(
+                zone -> found.add(ProblemReport.of(Severity.WARNING, "zone " + zone + " uses its backup links")));
+        return found;
+    }
+
+    public static boolean isFailed(LinkReport link) {
+        return link.state() != LinkStatus.State.UP && link.state() != LinkStatus.State.UNKNOWN;
+    }
+
+    private static String failure(LinkReport link) {
+        String state = link.state() == LinkStatus.State.HOLD_DOWN ? "recovered, in hold-down" : "DOWN";
+        if (link.state() == LinkStatus.State.PARTIAL) {
+            state = link.zones().stream()
+                    .filter(zone -> zone.state() != LinkState.UP && zone.state() != LinkState.UNKNOWN)
+                    .map(LinkProblems::zoneName)
+                    .collect(Collectors.joining(", ", "failed towards ", ""));
+        }
+        return link.cause() == null ? state : state + " (" + link.cause() + ")";
+    }
+
+    private static String zoneName(LinkToZone zone) {
+        return zone.pool() + "/" + zone.zone();
+    }
+}

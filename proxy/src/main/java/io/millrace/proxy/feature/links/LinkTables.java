@@ -1,0 +1,64 @@
+package io.millrace.proxy.feature.links;
+
+import io.millrace.proxy.feature.links.LinkStatus;
+import io.millrace.proxy.config.BitRate;
+import io.millrace.proxy.feature.links.LinkRoutes.ChangedLink;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.TextTable;
+import io.millrace.proxy.control.client.Tone;
+import io.millrace.proxy.feature.links.LinkReport;
+import io.millrace.proxy.control.report.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code ctl} prints about the links to backends. */
+@NullMarked
+final class LinkTables {
+
+    private LinkTables() {}
+
+    static List<Line> links(List<LinkReport> links) {
+        TextTable table =
+                new TextTable("LINK", "STATE", "ZONES", "CONNECTIONS", "SENT/S", "RECEIVED/S", "BANDWIDTH", "IF LOST");
+        for (LinkReport link : links) {
+            long active = link.zones().stream().filter(LinkReport.LinkToZone::active).count();
+            table.add(
+                    tone(link),
+                    link.name(),
+                    Words.word(link.state()) + (link.drained() ? ", drained" : ""),
+                    active + " of " + link.zones().size(),
+                    link.connections(),
+                    rate(link.sent()),
+                    rate(link.received()),
+                    rate(link.bandwidth()),
+                    link.loadIfLost() != null
+                            ? Math.round(100 * link.loadIfLost()) + " %"
+                            : "");
+        }
+        return table.lines();
+    }
+
+    /** The response to a drain or its undo. */
+    static List<Line> changed(ChangedLink response) {
+        return links(response.link() != null ? List.of(response.link()) : List.of());
+    }
+
+    private static Tone tone(LinkReport link) {
+        if (link.state() == LinkStatus.State.DOWN) {
+            return Tone.BAD;
+        }
+        if (LinkProblems.isFailed(link) || link.warning() != null) {
+            return Tone.WARN;
+        }
+        return link.drained() ? Tone.HAND : Tone.PLAIN;
+    }
+
+    private static String rate(@Nullable Long bitsPerSecond) {
+        return bitsPerSecond == null || bitsPerSecond == 0 ? "" : BitRate.format(bitsPerSecond);
+    }
+}

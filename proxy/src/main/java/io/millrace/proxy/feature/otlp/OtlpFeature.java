@@ -1,0 +1,36 @@
+package io.millrace.proxy.feature.otlp;
+
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.Key;
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.NodeContext;
+import java.util.List;
+import io.millrace.proxy.control.Feature;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.control.FeaturePart;
+
+/** Tracing, and the export of metrics and spans to an OpenTelemetry collector. */
+@NullMarked
+public final class OtlpFeature implements Feature {
+
+    /** Both parts are null unless they are configured. */
+    record Telemetry(@Nullable OtlpConfig metrics, @Nullable TracingConfig tracing) {}
+
+    @Override
+    public List<Key<?>> keys(Place place) {
+        return place == Place.TOP_LEVEL ? List.of(TelemetrySpec.METRICS, TelemetrySpec.TRACING) : List.of();
+    }
+
+    @Override
+    public Record build(Values root, Reading reading) {
+        return new Telemetry(
+                TelemetrySpec.metersOrNull(root.of(TelemetrySpec.METRICS)),
+                TelemetrySpec.tracingOrNull(root.of(TelemetrySpec.TRACING)));
+    }
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new OtlpPart(new Collectors(node.active().config().node().name(), node::metrics));
+    }
+}

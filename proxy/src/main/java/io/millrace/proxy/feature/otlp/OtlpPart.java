@@ -1,0 +1,66 @@
+package io.millrace.proxy.feature.otlp;
+
+import io.millrace.proxy.control.Registration;
+import java.util.Map;
+import io.millrace.proxy.traffic.http.Tracing;
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.TraceSource;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.config.Config;
+import java.util.function.Consumer;
+import io.millrace.proxy.control.FeaturePart;
+import io.micrometer.core.instrument.Tags;
+
+/** Has a node's {@link Collectors} follow its configuration. */
+@NullMarked
+final class OtlpPart implements FeaturePart, TraceSource {
+
+    private final Collectors collectors;
+
+    OtlpPart(Collectors collectors) {
+        this.collectors = collectors;
+    }
+
+    @Override
+    public Prepared<Void> prepare(Config next) {
+        OtlpFeature.Telemetry telemetry = next.find(OtlpFeature.Telemetry.class);
+        TracingConfig tracing = telemetry.tracing();
+        return Prepared.onCommit(() -> collectors.apply(telemetry.metrics(), tracing == null ? null : tracing.spans()));
+    }
+
+    @Override
+    public @Nullable Tracing tracing(Config config, String listener) {
+        TracingConfig tracing = config.find(OtlpFeature.Telemetry.class).tracing();
+        return tracing == null
+                ? null
+                : new Tracing(listener, tracing.sampledPart(), tracing.spans() == null ? null : collectors.spans());
+    }
+
+    @Override
+    public Map<Object, Consumer<Registration>> metrics() {
+        return Map.of(this, this::addMetrics);
+    }
+
+    private void addMetrics(Registration meters) {
+        addCalls(meters, "meters", collectors.metersCalls());
+        addCalls(meters, "spans", collectors.spansCalls());
+        meters.counter(
+                "millrace.spans.dropped",
+                "Sampled spans that were not exported",
+                Tags.empty(),
+                collectors.spans().dropped());
+    }
+
+    private static void addCalls(Registration meters, String of, CallCounters calls) {
+        String meaning = "Export requests to OTLP collectors";
+        Tags tags = Tags.of("of", of);
+        meters.counter("millrace.otlp.calls", meaning, tags.and("result", "ok"), calls.taken());
+        meters.counter("millrace.otlp.calls", meaning, tags.and("result", "failed"), calls.failed());
+    }
+
+    /** The last export includes the connections that the stop has cut. */
+    @Override
+    public void onStopped() {
+        collectors.close();
+    }
+}

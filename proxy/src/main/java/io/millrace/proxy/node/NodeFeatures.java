@@ -1,0 +1,114 @@
+package io.millrace.proxy.node;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Function;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.control.NodeContext;
+import java.util.function.Supplier;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.control.Feature;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.backend.health.NodeHealth;
+import java.util.List;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.traffic.accesslog.LineSink;
+import io.millrace.proxy.config.Extensions;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.millrace.proxy.config.AccessLogConfig;
+
+/** The running parts of a node's features, and the view of the node that they get. */
+@NullMarked
+final class NodeFeatures implements NodeContext {
+
+    private final Node node;
+    private final NodeLogs logs;
+    private final int maxProbes;
+    private final List<FeaturePart> parts = new CopyOnWriteArrayList<>();
+
+    NodeFeatures(Node node, NodeLogs logs, int maxProbes) {
+        this.node = node;
+        this.logs = logs;
+        this.maxProbes = maxProbes;
+        Extensions.of(Feature.class).forEach(feature -> parts.add(feature.start(this)));
+    }
+
+    /** In the order of the list of features. */
+    List<FeaturePart> all() {
+        return parts;
+    }
+
+    <T> List<T> collect(Function<FeaturePart, List<T>> each) {
+        return parts.stream().flatMap(part -> each.apply(part).stream()).toList();
+    }
+
+    /** Closes each part before those that it uses. */
+    void close() {
+        for (int i = parts.size() - 1; i >= 0; i--) {
+            parts.get(i).close();
+        }
+    }
+
+    @Override
+    public InForce active() {
+        return node.inForce();
+    }
+
+    @Override
+    public <T> T betweenReloads(Supplier<T> reader) {
+        synchronized (node) {
+            return reader.get();
+        }
+    }
+
+    @Override
+    public boolean serving() {
+        return node.stage() == Node.Stage.SERVING;
+    }
+
+    @Override
+    public boolean stopping() {
+        return node.stage() == Node.Stage.STOPPING;
+    }
+
+    @Override
+    public boolean ready() {
+        Recovery recovery = node.recoveryOrNull();
+        return serving() && (recovery == null || recovery.problem() == null);
+    }
+
+    @Override
+    public NodeHealth health() {
+        return node.health();
+    }
+
+    @Override
+    public NodeDecisions decisions() {
+        return node.decisions();
+    }
+
+    @Override
+    public Workers workers() {
+        return node.workers();
+    }
+
+    @Override
+    public int maxProbes() {
+        return maxProbes;
+    }
+
+    @Override
+    public MeterRegistry metrics() {
+        return node.meters();
+    }
+
+    @Override
+    public LineSink log(AccessLogConfig log) {
+        return logs.prepared(log);
+    }
+
+    @Override
+    public <T> List<T> parts(Class<T> type) {
+        return parts.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+}

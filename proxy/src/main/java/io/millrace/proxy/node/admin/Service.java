@@ -1,0 +1,386 @@
+package io.millrace.proxy.node.admin;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.healthcheck.pool.AdminOverride.Scope;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.OverrideReview;
+import io.millrace.proxy.control.admin.Answer;
+import io.millrace.proxy.control.admin.Call;
+import io.millrace.proxy.control.admin.LogLevelRoutes;
+import io.millrace.proxy.control.admin.Problem;
+import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.admin.Scoped;
+import io.millrace.proxy.control.admin.Scrapes;
+import io.millrace.proxy.control.admin.Steering;
+import io.millrace.proxy.control.admin.Steering.Change;
+import io.millrace.proxy.control.admin.Steering.Reason;
+import io.millrace.proxy.control.report.ClusterReport;
+import io.millrace.proxy.control.report.ConfigReport;
+import io.millrace.proxy.control.report.ConnectionReport;
+import io.millrace.proxy.control.report.EndpointReport;
+import io.millrace.proxy.control.report.EventReport;
+import io.millrace.proxy.control.report.HealthReport;
+import io.millrace.proxy.control.report.HoldReport;
+import io.millrace.proxy.control.report.OverrideReport;
+import io.millrace.proxy.control.report.PoolReport;
+import io.millrace.proxy.control.report.PoolReport.ZoneReport;
+import io.millrace.proxy.control.report.ReadyReport;
+import io.millrace.proxy.control.report.ReloadReport;
+import io.millrace.proxy.control.report.ReloadResult;
+import io.millrace.proxy.control.report.SessionsReport;
+import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.net.loop.ConnectionOrder;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.stats.metrics.PrometheusText;
+import io.millrace.sessionsync.gossip.Routes;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** All that may be asked of a node, and what is done then. Threading: one that may wait, but for routes that are for all. */
+public final class Service {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Service.class);
+
+    private static final int MOST_EVENTS = 1000;
+    private static final int USUAL_CONNECTIONS = 50;
+    private static final int MOST_CONNECTIONS = 1000;
+
+    private final Node node;
+    private final Scrapes scrapes;
+    private final Reloads reloads;
+    private final Reporter reporter;
+    private final Steering steering;
+    private final AlarmTests alarmTests;
+
+    Service(Node node, Reloads reloads) {
+        this.node = node;
+        this.scrapes = new Scrapes(out -> PrometheusText.write(node.meters(), out));
+        this.reloads = reloads;
+        this.reporter = new Reporter(node, reloads);
+        this.steering = new Steering(node == null ? null : node.decisions());
+        this.alarmTests = new AlarmTests(node);
+    }
+
+    /** Pools in the order of the configuration. */
+    public record Pools(List<PoolReport> pools) {}
+
+    /** The zones of one name, with the pools that they belong to. */
+    public record ZoneInPools(List<ZoneInPool> pools) {}
+
+    /** A zone of a pool. */
+    public record ZoneInPool(String pool, ZoneReport zone) {}
+
+    /** Events, oldest first. */
+    public record Events(List<EventReport> events) {}
+
+    /** Client connections. */
+    public record Connections(
+            @JsonPropertyDescription("Total count, including those not shown")
+            int open,
+
+            List<ConnectionReport> connections) {}
+
+    /** Tables of sessions. */
+    public record Sessions(List<SessionsReport> tables) {}
+
+    /** The session of one client. */
+    public record ClientSession(
+            String pool,
+            String client,
+
+            @JsonPropertyDescription("The endpoint that the client is bound to; missing if there is none")
+            String endpoint) {}
+
+    /** What holds above the configuration. */
+    record Overrides(
+            List<OverrideReport> overrides,
+
+            @JsonPropertyDescription("Failback holds that are shared or stored")
+            List<HoldReport> holds) {}
+
+    List<Route> routes() {
+        NodeContext context = node == null ? null : node.context();
+        return Stream.concat(
+                        nodeRoutes().stream(),
+                        Extensions.of(Feature.class).stream().flatMap(feature -> feature.routes(context).stream()))
+                .toList();
+    }
+
+    private List<Route> nodeRoutes() {
+        return List.of(
+                Route.get("/health", "Liveness check", HealthReport.class, this::health)
+                        .openToAll(),
+                Route.get(
+                                "/ready",
+                                "Readiness check; 503 if the node should get no traffic",
+                                ReadyReport.class,
+                                this::ready)
+                        .asking(Map.of("pool", "Also require that this pool has a healthy endpoint; may be repeated"))
+                        .or(HttpResponseStatus.SERVICE_UNAVAILABLE)
+                        .openToAll(),
+                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> scrapes.next()),
+                Route.get(
+                        "/status",
+                        "Show the whole node status",
+                        StatusReport.class,
+                        call -> Answer.json(reporter.status())),
+                Route.get("/pools", "List all pools", Pools.class, call -> Answer.json(new Pools(reporter.pools()))),
+                Route.get("/pools/{pool}", "Show one pool", PoolReport.class, call -> Answer.json(pool(call))),
+                Route.post(
+                        "/pools/{pool}/failback",
+                        "Start failback to healthy tiers that are waiting for it",
+                        Reason.class,
+                        PoolReport.class,
+                        this::failBack),
+                Route.get(
+                        "/pools/{pool}/endpoints/{endpoint}",
+                        "Show one endpoint",
+                        EndpointReport.class,
+                        call -> Answer.json(endpoint(call))),
+                Route.post(
+                        "/pools/{pool}/endpoints/{endpoint}",
+                        "Override an endpoint's state or weight",
+                        Change.class,
+                        EndpointReport.class,
+                        this::changeEndpoint),
+                Route.post(
+                        "/pools/{pool}/endpoints/{endpoint}/restore",
+                        "Clear an endpoint's override",
+                        Reason.class,
+                        EndpointReport.class,
+                        this::restoreEndpoint),
+                Route.get(
+                        "/pools/{pool}/zones/{zone}",
+                        "Show one zone of a pool",
+                        ZoneReport.class,
+                        call -> Answer.json(zone(call))),
+                Route.post(
+                        "/pools/{pool}/zones/{zone}",
+                        "Set or clear the state override of a zone in one pool",
+                        Change.class,
+                        ZoneReport.class,
+                        this::changeZone),
+                Route.get(
+                        "/zones/{zone}",
+                        "Show the zones of this name in all pools",
+                        ZoneInPools.class,
+                        call -> Answer.json(zones(call))),
+                Route.post(
+                        "/zones/{zone}",
+                        "Set or clear the state override of a zone in all pools",
+                        Change.class,
+                        ZoneInPools.class,
+                        this::changeZones),
+                Route.get(
+                        "/overrides",
+                        "List runtime overrides of the configuration",
+                        Overrides.class,
+                        call -> Answer.json(new Overrides(reporter.overrides(), reporter.holds()))),
+                Route.get(
+                                "/events",
+                                "List recent events; with Accept: text/event-stream, stream new ones",
+                                Events.class,
+                                this::events)
+                        .asking(Map.of(
+                                "after", "Return only events after this sequence number",
+                                "limit", "Maximum number of latest events; 0..1000"))
+                        .thatStreams(),
+                Route.get(
+                                "/connections",
+                                "List client connections, by age or by bytes transferred",
+                                Connections.class,
+                                this::connections)
+                        .asking(Map.of("by", "age or bytes", "limit", "Maximum number of connections; 0..1000"))
+                        .thatWaits(),
+                Route.get(
+                        "/sessions",
+                        "List the session tables",
+                        Sessions.class,
+                        call -> Answer.json(new Sessions(reporter.sessions()))),
+                Route.get(
+                                "/sessions/{pool}",
+                                "Show which endpoint a client is bound to",
+                                ClientSession.class,
+                                this::session)
+                        .asking(Map.of(
+                                "client",
+                                "The client's session key: an address (with its port for flows), a value, or a TLS"
+                                        + " session ID in hexadecimal")),
+                Route.get("/cluster", "Show the cluster's nodes", ClusterReport.class, this::cluster),
+                Route.get(
+                        "/config",
+                        "Show the active configuration",
+                        ConfigReport.class,
+                        call -> Answer.json(reporter.config())),
+                Route.post("/reload", "Reload the configuration file", Reason.class, ReloadReport.class, this::reload)
+                        .or(HttpResponseStatus.UNPROCESSABLE_ENTITY)
+                        .thatWaits(),
+                alarmTests.route(),
+                LogLevelRoutes.show(),
+                LogLevelRoutes.change(),
+                Route.get("/openapi.json", "This OpenAPI document", Object.class, call -> document()));
+    }
+
+    private Answer health(Call call) {
+        return Answer.json(new HealthReport(true));
+    }
+
+    private Answer ready(Call call) throws Problem {
+        // A starting node has no pools yet.
+        boolean starting = node.stage() == Node.Stage.STARTING;
+        List<Pool> pools = new ArrayList<>();
+        for (String name : starting ? List.<String>of() : call.query().getOrDefault("pool", List.of())) {
+            pools.add(activePool(name));
+        }
+        ReadyReport ready = starting ? new ReadyReport(false, reporter.ready().reasons()) : reporter.ready(pools);
+        return Answer.json(ready.ready() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE, ready);
+    }
+
+    private Pool activePool(String name) throws Problem {
+        return node.inForce().pools().stream()
+                .filter(pool -> pool.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> missing("pool"));
+    }
+
+    private PoolReport pool(Call call) throws Problem {
+        PoolReport pool = reporter.poolOrNull(call.named("pool"));
+        if (pool == null) {
+            throw missing("pool");
+        }
+        return pool;
+    }
+
+    private static Problem missing(String what) {
+        return new Problem(HttpResponseStatus.NOT_FOUND, "no such " + what);
+    }
+
+    private EndpointReport endpoint(Call call) throws Problem {
+        return pool(call).zones().stream()
+                .flatMap(zone -> zone.endpoints().stream())
+                .filter(endpoint -> endpoint.name().equals(call.named("endpoint")))
+                .findFirst()
+                .orElseThrow(() -> missing("endpoint"));
+    }
+
+    private ZoneReport zone(Call call) throws Problem {
+        return pool(call).zones().stream()
+                .filter(zone -> zone.name().equals(call.named("zone")))
+                .findFirst()
+                .orElseThrow(() -> missing("zone"));
+    }
+
+    private ZoneInPools zones(Call call) throws Problem {
+        List<ZoneInPool> found = reporter.pools().stream()
+                .flatMap(pool -> pool.zones().stream()
+                        .filter(zone -> zone.name().equals(call.named("zone")))
+                        .map(zone -> new ZoneInPool(pool.name(), zone)))
+                .toList();
+        if (found.isEmpty()) {
+            throw missing("zone");
+        }
+        return new ZoneInPools(found);
+    }
+
+    private Scope scopeOfEndpoint(Call call) throws Problem {
+        EndpointReport endpoint = endpoint(call);
+        return Scope.ofMember(call.named("pool"), endpoint.zone() + "/" + endpoint.name());
+    }
+
+    private Answer changeEndpoint(Call call) throws Problem {
+        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
+        return Scoped.respond(steering.change(scopeOfEndpoint(call), call), warnings.apply(endpoint(call)));
+    }
+
+    private Answer restoreEndpoint(Call call) throws Problem {
+        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
+        return Scoped.respond(steering.restore(scopeOfEndpoint(call), call), warnings.apply(endpoint(call)));
+    }
+
+    private Answer changeZone(Call call) throws Problem {
+        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
+        return Scoped.respond(
+                steering.change(Scope.ofZone(call.named("pool"), zone(call).name()), call), warnings.apply(zone(call)));
+    }
+
+    private Answer changeZones(Call call) throws Problem {
+        zones(call);
+        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
+        return Scoped.respond(
+                steering.change(Scope.ofZoneInAllPools(call.named("zone")), call), warnings.apply(zones(call)));
+    }
+
+    private Answer failBack(Call call) throws Problem {
+        return Scoped.respond(steering.failBack(pool(call).name(), call), pool(call));
+    }
+
+    private Answer events(Call call) throws Problem {
+        if (call.wantsEvents()) {
+            return new Answer.Events(call.lastEventOrNull());
+        }
+        int after = call.number("after", 0, Integer.MAX_VALUE);
+        return Answer.json(new Events(reporter.events(after, call.number("limit", MOST_EVENTS, MOST_EVENTS))));
+    }
+
+    private Answer connections(Call call) throws Problem {
+        ConnectionOrder order = call.word("by", ConnectionOrder.class, ConnectionOrder.AGE);
+        int most = call.number("limit", USUAL_CONNECTIONS, MOST_CONNECTIONS);
+        return Answer.json(new Connections(node.admission().open(), reporter.connections(order, most)));
+    }
+
+    private Answer session(Call call) throws Problem {
+        String client = call.text("client");
+        Pool pool = activePool(call.named("pool"));
+        try {
+            Endpoint endpoint = node.endpointOrNull(pool, client);
+            String name = endpoint == null ? null : endpoint.identity().hostAndPort();
+            return Answer.json(new ClientSession(pool.name(), client, name));
+        } catch (IllegalArgumentException refused) {
+            throw new Problem(HttpResponseStatus.BAD_REQUEST, "client: " + refused.getMessage());
+        }
+    }
+
+    private Answer cluster(Call call) throws Problem {
+        ClusterReport cluster = reporter.clusterOrNull();
+        if (cluster == null) {
+            throw missing("cluster");
+        }
+        return Answer.json(cluster);
+    }
+
+    private Answer reload(Call call) throws Problem {
+        Reason body = call.body(Reason.class);
+        if (body.scope() != null) {
+            throw new Problem(
+                    HttpResponseStatus.BAD_REQUEST, "scope: a reload applies to one node (expected: no scope)");
+        }
+        LOG.info("admin: reload, by {}", Steering.origin(call, body.reason()));
+        ReloadResult result = reloads.reload();
+        HttpResponseStatus status = result.outcome() == ReloadResult.Outcome.OK
+                ? HttpResponseStatus.OK
+                : HttpResponseStatus.UNPROCESSABLE_ENTITY;
+        return Answer.json(status, ReloadReport.ofOrNull(result));
+    }
+
+    private static Answer document() {
+        try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
+            return new Answer.Whole(HttpResponseStatus.OK, "application/json", in.readAllBytes());
+        } catch (IOException broken) {
+            throw new UncheckedIOException("openapi.json in the program's own jar cannot be read", broken);
+        }
+    }
+}

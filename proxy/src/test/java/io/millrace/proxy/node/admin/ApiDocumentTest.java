@@ -1,0 +1,21 @@
+package io.millrace.proxy.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class ApiDocumentTest {
+
+    @Test
+    void theDocumentThatIsServedSaysWhatIsServed() throws IOException {
+        Path served = Path.of("src/main/resources/io/millrace/proxy/control/admin/openapi.json");
+        Path made = Path.of("target/openapi.json");
+        Files.writeString(made, ApiDocument.text(new Service(null, null).routes()));
+        assertThat(Files.mismatch(served, made))
+                .as("after a change of the API: cp proxy/%s proxy/%s", made, served)
+                .isEqualTo(-1);
+    }
+}
