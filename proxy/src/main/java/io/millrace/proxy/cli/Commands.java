@@ -27,7 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         mixinStandardHelpOptions = true,
         versionProvider = Commands.BuiltVersions.class,
         synopsisSubcommandLabel = "COMMAND")
-final class Commands implements Runnable {
+public final class Commands implements Runnable {
     @Spec
     private CommandSpec spec;
 
@@ -45,7 +45,7 @@ final class Commands implements Runnable {
     }
 
     /** The exit code of a command line whose output goes to {@code out} and {@code err}. */
-    static int execute(PrintWriter out, PrintWriter err, String... args) {
+    public static int execute(PrintWriter out, PrintWriter err, String... args) {
         return commandLine()
                 .setOut(out)
                 .setErr(err)

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** A Millrace in a process of its own that does not warm itself up, with the lines it wrote to standard error. */
-final class MillraceProcess implements AutoCloseable {
+public final class MillraceProcess implements AutoCloseable {
     private static final long BOUND_SECONDS = 60;
 
     private final Process process;
@@ -24,7 +24,7 @@ final class MillraceProcess implements AutoCloseable {
         this(List.of(), args);
     }
 
-    MillraceProcess(List<String> jvmOptions, String... args) throws IOException {
+    public MillraceProcess(List<String> jvmOptions, String... args) throws IOException {
         this(List.of(), jvmOptions, args);
     }
 
@@ -90,11 +90,11 @@ final class MillraceProcess implements AutoCloseable {
         }
     }
 
-    synchronized List<String> lines() {
+    public synchronized List<String> lines() {
         return List.copyOf(lines);
     }
 
-    void signal(String name) throws IOException, InterruptedException {
+    public void signal(String name) throws IOException, InterruptedException {
         new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
@@ -110,7 +110,7 @@ final class MillraceProcess implements AutoCloseable {
         return process.pid();
     }
 
-    boolean running() {
+    public boolean running() {
         return process.isAlive();
     }
 

@@ -877,7 +877,7 @@ public final class ConfigReaderTest {
         return ((ConfigReader.Valid) result).config();
     }
 
-    static List<String> invalid(String yaml) {
+    public static List<String> invalid(String yaml) {
         return lines(ConfigReader.read("t.yaml", yaml));
     }
 

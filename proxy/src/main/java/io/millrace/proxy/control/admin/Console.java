@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  *
  * <p>They say nothing of the node, so nobody has to show who he is for them. Threading: any.
  */
-final class Console {
+public final class Console {
 
     /** What a browser lets the page do: load these files, ask this node, and never take a text for markup or a script. */
-    static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' " + PageStyle.STYLE_SOURCE
+    public static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' " + PageStyle.STYLE_SOURCE
             + "; font-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
             + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 

@@ -87,7 +87,7 @@ public final class Json {
         return MAPPER.valueToTree(record);
     }
 
-    static byte[] bytes(Object value) {
+    public static byte[] bytes(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (IOException bug) {

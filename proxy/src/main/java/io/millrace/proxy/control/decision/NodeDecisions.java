@@ -33,7 +33,7 @@ public final class NodeDecisions {
         this(config, health, OnDemandThread.named("millrace-decisions"), Clocks.SYSTEM);
     }
 
-    NodeDecisions(Config config, NodeHealth health, ScheduledExecutorService thread, Clocks clocks) {
+    public NodeDecisions(Config config, NodeHealth health, ScheduledExecutorService thread, Clocks clocks) {
         ClusterConfig cluster = config.cluster();
         inCluster = cluster != null;
         stateDir = config.node().stateDir();

@@ -4,7 +4,6 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.control.report.ClusterReport.PeerReport;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
-import io.millrace.proxy.control.report.ReloadResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

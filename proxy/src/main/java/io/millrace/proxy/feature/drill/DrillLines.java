@@ -1,17 +1,16 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.proxy.feature.drill.DrillReportRoutes.ReportEntry;
-import io.millrace.proxy.feature.drill.DrillReportRoutes.ReportList;
-import io.millrace.proxy.feature.drill.DrillRoutes.CurrentDrill;
-import io.millrace.proxy.feature.drill.DrillRoutes.DrillChange;
-import io.millrace.proxy.feature.drill.DrillRoutes.DrillPreview;
 import io.millrace.proxy.control.client.DeliveryLines;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.TextTable;
 import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.DeliveryReport;
-import io.millrace.proxy.feature.drill.DrillStatus;
 import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.feature.drill.DrillReportRoutes.ReportEntry;
+import io.millrace.proxy.feature.drill.DrillReportRoutes.ReportList;
+import io.millrace.proxy.feature.drill.DrillRoutes.CurrentDrill;
+import io.millrace.proxy.feature.drill.DrillRoutes.DrillChange;
+import io.millrace.proxy.feature.drill.DrillRoutes.DrillPreview;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

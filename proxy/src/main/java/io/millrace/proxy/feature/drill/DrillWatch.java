@@ -1,12 +1,11 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.proxy.feature.drill.DrillRoutes.CurrentDrill;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.Screen;
 import io.millrace.proxy.control.client.Tone;
-import io.millrace.proxy.feature.drill.DrillStatus;
+import io.millrace.proxy.feature.drill.DrillRoutes.CurrentDrill;
 import io.millrace.proxy.feature.drill.report.DrillReport;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.PrintWriter;

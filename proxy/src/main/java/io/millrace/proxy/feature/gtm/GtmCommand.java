@@ -1,15 +1,13 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.control.client.Ctl;
-import io.millrace.proxy.control.client.Ctl.Reason;
-import io.millrace.proxy.feature.gtm.GtmRoutes.GtmOverrides;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Ctl;
+import io.millrace.proxy.control.client.Ctl.Reason;
 import io.millrace.proxy.control.client.ScopeOption;
-import io.millrace.proxy.feature.gtm.AddressPoolReport;
 import io.millrace.proxy.feature.gtm.GtmReporter.AddressPools;
 import io.millrace.proxy.feature.gtm.GtmReporter.GtmServices;
-import io.millrace.proxy.feature.gtm.GtmServiceReport;
+import io.millrace.proxy.feature.gtm.GtmRoutes.GtmOverrides;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;

@@ -1,13 +1,12 @@
 package io.millrace.proxy.feature.links;
 
 import io.millrace.healthcheck.link.LinkState;
-import io.millrace.proxy.feature.links.LinkStatus;
-import io.millrace.proxy.feature.links.LinkReport.LinkDrain;
-import io.millrace.proxy.feature.links.LinkReport.LinkRole;
-import io.millrace.proxy.feature.links.LinkReport.LinkToZone;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.feature.links.LinkReport.LinkDrain;
+import io.millrace.proxy.feature.links.LinkReport.LinkRole;
+import io.millrace.proxy.feature.links.LinkReport.LinkToZone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

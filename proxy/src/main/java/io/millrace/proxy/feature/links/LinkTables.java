@@ -1,13 +1,11 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.feature.links.LinkStatus;
 import io.millrace.proxy.config.BitRate;
-import io.millrace.proxy.feature.links.LinkRoutes.ChangedLink;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.TextTable;
 import io.millrace.proxy.control.client.Tone;
-import io.millrace.proxy.feature.links.LinkReport;
 import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.feature.links.LinkRoutes.ChangedLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

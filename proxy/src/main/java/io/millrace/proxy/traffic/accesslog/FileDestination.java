@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * <p>Others than owner and group may not read it, since it tells who asked for what.
  */
-final class FileDestination implements Destination {
+public final class FileDestination implements Destination {
 
     private static final FileAttribute<?> PERMISSIONS =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
@@ -41,7 +41,7 @@ final class FileDestination implements Destination {
      *
      * @param rotation that of all who write to this file
      */
-    FileDestination(Path path, Rotation rotation) throws IOException {
+    public FileDestination(Path path, Rotation rotation) throws IOException {
         this.path = path;
         this.rotation = rotation;
         this.begun = rotation.begun();

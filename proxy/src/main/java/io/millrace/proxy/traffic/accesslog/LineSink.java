@@ -52,7 +52,7 @@ public final class LineSink {
      * @param name of the destination, for messages
      * @param queueBytes for each worker
      */
-    LineSink(String name, Destination destination, int workers, int queueBytes) {
+    public LineSink(String name, Destination destination, int workers, int queueBytes) {
         this.name = name;
         this.destination = destination;
         this.queueBytes = queueBytes;
@@ -75,7 +75,7 @@ public final class LineSink {
     }
 
     /** Allows {@link #writeShared}. */
-    synchronized void addSharedRing() {
+    public synchronized void addSharedRing() {
         if (rings.length == pens.length) {
             LineRing[] more = Arrays.copyOf(rings, pens.length + 1);
             more[pens.length] = new LineRing(queueBytes);
@@ -114,7 +114,7 @@ public final class LineSink {
     }
 
     /** Writes what there is, for as long as {@code graceNanos}, and ends. To be called when no worker has a line any more. */
-    void close(long graceNanos) {
+    public void close(long graceNanos) {
         boolean ended = writing.end(graceNanos);
         if (!ended || lastLinesLost) {
             LOG.warn("access log {}: does not take its last lines, which are lost", name);

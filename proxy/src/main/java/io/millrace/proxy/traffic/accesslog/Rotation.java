@@ -14,7 +14,7 @@ import java.nio.file.StandardCopyOption;
  * <p>Why shared: after a reload those from before it write on, beside those that came with it. If each moved what has the name of the file, one
  * would move the new file of the other over the full one.
  */
-final class Rotation {
+public final class Rotation {
 
     /** Opens what has the name of the file now, or makes it. */
     @FunctionalInterface
@@ -28,7 +28,7 @@ final class Rotation {
     private volatile int begun;
 
     /** Of a file that grows without end, until {@link #limit}. */
-    Rotation(Path path) {
+    public Rotation(Path path) {
         this.path = path;
     }
 

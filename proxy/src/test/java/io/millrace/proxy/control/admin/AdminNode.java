@@ -68,21 +68,21 @@ public final class AdminNode implements AutoCloseable {
         return RawClient.connect(admin.address());
     }
 
-    WireResponse exchange(String request) throws IOException {
+    public WireResponse exchange(String request) throws IOException {
         try (RawClient client = connect()) {
             return client.exchange(request);
         }
     }
 
     /** What is answered at a path, as the API's document says. */
-    WireResponse get(String path) throws IOException {
+    public WireResponse get(String path) throws IOException {
         WireResponse response = exchange("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
         ServedSchema.require("get", path, response);
         return response;
     }
 
     /** What is answered to an order, as the API's document says. */
-    WireResponse post(String path, String json) throws IOException {
+    public WireResponse post(String path, String json) throws IOException {
         WireResponse response = exchange(postOf(path, json));
         ServedSchema.require("post", path, response);
         return response;

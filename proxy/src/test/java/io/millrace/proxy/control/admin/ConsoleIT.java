@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY"})
-class ConsoleIT {
+public class ConsoleIT {
     private static final Path PICTURES = Path.of("target", "console");
     private static final int MOST_STEPS = 60;
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
@@ -288,7 +288,7 @@ class ConsoleIT {
     }
 
     /** What keeps some people from using the page as it is, by the rules of WCAG that a program can check. */
-    static String barriers(Browser browser) throws IOException {
+    public static String barriers(Browser browser) throws IOException {
         try (InputStream axe =
                 ConsoleIT.class.getResourceAsStream("/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js")) {
             browser.run(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + "; window.axe = axe");

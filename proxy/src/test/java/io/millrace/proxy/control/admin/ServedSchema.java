@@ -8,7 +8,6 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
 import com.networknt.schema.ValidationMessage;
-import io.millrace.proxy.node.admin.Service;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.io.InputStream;

@@ -15,26 +15,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A primary and a backup zone with manual failback, and the nodes in front of them. */
-final class TwoZones implements AutoCloseable {
+public final class TwoZones implements AutoCloseable {
 
-    final SwitchableCheck primaryCheck = new SwitchableCheck();
-    final SwitchableCheck backupCheck = new SwitchableCheck();
+    public final SwitchableCheck primaryCheck = new SwitchableCheck();
+    public final SwitchableCheck backupCheck = new SwitchableCheck();
     private final RecordingBackend primary = RecordingBackend.start(BackendScript.ok("primary"));
     private final RecordingBackend backup = RecordingBackend.start(BackendScript.ok("backup"));
     private final List<AdminNode> running = new ArrayList<>();
     private final Path directory;
 
-    TwoZones(Path directory) throws IOException {
+    public TwoZones(Path directory) throws IOException {
         this.directory = directory;
     }
 
     /** The admin path of the backup's endpoint. */
-    String backupPath() {
+    public String backupPath() {
         return "/pools/app/endpoints/" + backup.address();
     }
 
     /** A node with a state directory of its own, and pool {@code app} last, so that more pools can be appended. */
-    String text(String name, String sections) {
+    public String text(String name, String sections) {
         return """
                 node: { name: %s, workers: 1, transport: %s, state-dir: state }
                 admin: { bind: 127.0.0.1:0 }
@@ -61,13 +61,13 @@ final class TwoZones implements AutoCloseable {
         return directory.resolve(name).resolve("state");
     }
 
-    AdminNode start(String name, String text) throws Exception {
+    public AdminNode start(String name, String text) throws Exception {
         AdminNode node = AdminNode.start(Files.createDirectories(directory.resolve(name)), text);
         running.add(node);
         return node;
     }
 
-    void stop(AdminNode... nodes) {
+    public void stop(AdminNode... nodes) {
         for (AdminNode node : nodes) {
             running.remove(node);
             node.close();
@@ -91,7 +91,7 @@ final class TwoZones implements AutoCloseable {
         }
     }
 
-    static String whoServes(AdminNode node) {
+    public static String whoServes(AdminNode node) {
         try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
             return client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n").text();
         } catch (IOException e) {
@@ -99,7 +99,7 @@ final class TwoZones implements AutoCloseable {
         }
     }
 
-    static JsonNode read(AdminNode node, String path, String pointer) {
+    public static JsonNode read(AdminNode node, String path, String pointer) {
         try {
             return node.json(path).at(pointer);
         } catch (IOException e) {
@@ -108,7 +108,7 @@ final class TwoZones implements AutoCloseable {
     }
 
     /** Waits for a member of a response. A missing one has the empty text. */
-    static void awaitValue(AdminNode node, String path, String pointer, String value) {
+    public static void awaitValue(AdminNode node, String path, String pointer, String value) {
         Await.until(
                 path + " has " + pointer + " = " + value,
                 () -> read(node, path, pointer).asText().equals(value));

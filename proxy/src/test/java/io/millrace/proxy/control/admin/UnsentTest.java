@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.control.admin.AdminServer.Crew;
-import io.millrace.proxy.node.admin.Service;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.control.admin;
+package io.millrace.proxy.feature.gtm;
 
 import static io.millrace.proxy.testing.GtmSetup.EAST;
 import static io.millrace.proxy.testing.GtmSetup.WEST;
@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.DnsClient;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.behaviour;
+package io.millrace.proxy.feature.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

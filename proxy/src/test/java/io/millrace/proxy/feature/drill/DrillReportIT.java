@@ -1,4 +1,4 @@
-package io.millrace.proxy.control.admin;
+package io.millrace.proxy.feature.drill;
 
 import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static io.millrace.proxy.control.admin.TwoZones.read;
@@ -6,6 +6,9 @@ import static io.millrace.proxy.control.admin.TwoZones.whoServes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.admin.Console;
+import io.millrace.proxy.control.admin.TwoZones;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.GtmSetup;

@@ -1,7 +1,8 @@
-package io.millrace.proxy.cli;
+package io.millrace.proxy.feature.gtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.cli.MillraceProcess;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.DnsClient;
 import java.net.InetAddress;

@@ -1,7 +1,8 @@
-package io.millrace.proxy.cli;
+package io.millrace.proxy.feature.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.GtmSetup;

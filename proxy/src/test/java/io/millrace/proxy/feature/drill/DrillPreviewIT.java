@@ -1,9 +1,11 @@
-package io.millrace.proxy.control.admin;
+package io.millrace.proxy.feature.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.DnsClient;
 import io.millrace.proxy.testing.ExpectedLog;

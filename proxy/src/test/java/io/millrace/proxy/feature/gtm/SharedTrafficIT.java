@@ -1,4 +1,4 @@
-package io.millrace.proxy.control.admin;
+package io.millrace.proxy.feature.gtm;
 
 import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static io.millrace.proxy.control.admin.TwoZones.read;
@@ -7,6 +7,8 @@ import static io.millrace.proxy.testing.GtmSetup.WEST;
 import static io.millrace.proxy.testing.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.admin.TwoZones;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.ReservedPort;

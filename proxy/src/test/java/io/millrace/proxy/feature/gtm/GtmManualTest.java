@@ -1,9 +1,10 @@
-package io.millrace.proxy.config;
+package io.millrace.proxy.feature.gtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.gtm.model.AddressPool;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigReaderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,12 @@
-package io.millrace.proxy.control.admin;
+package io.millrace.proxy.feature.gtm;
 
 import static io.millrace.proxy.testing.GtmSetup.EAST;
 import static io.millrace.proxy.testing.GtmSetup.WEST;
 import static io.millrace.proxy.testing.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.admin.ConsoleIT;
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.DnsClient;

@@ -1,10 +1,11 @@
-package io.millrace.proxy.cli;
+package io.millrace.proxy.feature.gtm;
 
 import static io.millrace.proxy.testing.GtmSetup.EAST;
 import static io.millrace.proxy.testing.GtmSetup.WEST;
 import static io.millrace.proxy.testing.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
