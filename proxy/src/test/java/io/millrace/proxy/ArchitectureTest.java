@@ -8,6 +8,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.node.Features;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -33,68 +36,41 @@ class ArchitectureTest {
 
     private static final String ROOT = "io.millrace.proxy.";
 
-    /** The way of the bytes. A package knows itself and those behind it, never one before it; so there are no cycles. */
-    private static final List<String> ORDER = List.of(
-            "cli",
-            "ha",
-            "demo",
-            "rehearsal",
-            "admin",
-            "admin.report",
-            "node",
-            "drill.report",
-            "drill",
-            "capacity",
-            "decision",
-            "otlp",
-            "metrics",
-            "name",
-            "health",
-            "listener",
-            "http",
-            "policy.files",
-            "policy.gzip",
-            "policy.guard",
-            "policy",
-            "l4",
-            "l4.udp",
-            "http.h2",
-            "accesslog",
-            "log",
-            "route",
-            "http.wire",
-            "client",
-            "pool",
-            "balance",
-            "session",
-            "upstream",
-            "egress",
-            "proxyprotocol",
-            "tls",
-            "bandwidth",
-            "socket",
-            "loop",
-            "tally",
-            "trace",
-            "config");
+    private static final String FEATURE = "feature";
+
+    /**
+     * The groups, and the packages within each. A package uses only itself and those after it, so there are no cycles.
+     * The features are not listed: {@code node.Features} gives their order.
+     */
+    private static final List<String> ORDER = List.of("""
+            cli cli.demo cli.rehearsal
+            node.admin node
+            feature
+            control control.client control.admin control.report control.decision
+            traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h2 traffic.accesslog
+                traffic.log traffic.route traffic.wire traffic.client
+            backend.name backend.health backend.pool backend.balance backend.session backend.upstream
+            net.egress net.proxyprotocol net.tls net.bandwidth net.socket net.loop
+            stats.metrics stats.tally stats.trace
+            config""".split("\\s+"));
 
     /** Logic without Netty, clock, chance or threads; it knows the JDK and itself. */
-    private static final String[] PURE = {ROOT + "balance..", ROOT + "route..", ROOT + "http.wire.."};
+    private static final String[] PURE = {ROOT + "backend.balance..", ROOT + "traffic.route..", ROOT + "traffic.wire.."};
 
-    /** The only packages that may use all of Netty. */
+    /** The only packages of the core that may use all of Netty. */
     private static final String[] CHANNEL_USERS = {
-        ROOT + "socket..",
-        ROOT + "loop..",
-        ROOT + "ha..",
-        ROOT + "health..",
-        ROOT + "name..",
-        ROOT + "tls..",
-        ROOT + "http.h2..",
-        ROOT + "admin.."
+        ROOT + "net.socket..",
+        ROOT + "net.loop..",
+        ROOT + "backend.health..",
+        ROOT + "backend.name..",
+        ROOT + "net.tls..",
+        ROOT + "traffic.h2..",
+        ROOT + "control.admin..",
+        ROOT + "node.admin.."
     };
 
     /** The only classes that read a clock. */
-    private static final Set<String> CLOCK_READERS = Set.of(ROOT + "loop.NanoClock", ROOT + "loop.WallClock");
+    private static final Set<String> CLOCK_READERS = Set.of(ROOT + "net.loop.NanoClock", ROOT + "net.loop.WallClock");
 
     private static final Set<String> NETTY_FOR_ALL = Set.of(
             "io.netty.buffer.ByteBuf",
@@ -128,6 +104,41 @@ class ArchitectureTest {
             classes().that().doNotHaveSimpleName("package-info").should(knowOnlyPackagesBehindTheirOwn());
 
     @ArchTest
+    static final ArchRule onlyTheListNamesAFeature = noClasses()
+            .that(describe("are of the core", type -> !isFeature(type) && !type.isEquivalentTo(Features.class)))
+            .should()
+            .dependOnClassesThat(describe("are of a feature", ArchitectureTest::isFeature));
+
+    /** So a feature that no later one uses can be deleted. A policy uses no feature, and none uses it. */
+    @ArchTest
+    static void aFeatureUsesOnlyTheFeaturesBeforeIt(JavaClasses classes) {
+        List<String> listed = Extensions.of(Feature.class).stream()
+                .map(feature -> directory(feature.getClass().getPackageName()))
+                .toList();
+        for (JavaClass type : classes.that(describe("are of a feature", ArchitectureTest::isFeature))) {
+            String own = directory(type.getPackageName());
+            List<String> allowed = listed.subList(0, Math.max(0, listed.indexOf(own)));
+            assertThat(type.getDirectDependenciesFromSelf().stream()
+                            .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                            .filter(ArchitectureTest::isFeature)
+                            .map(target -> directory(target.getPackageName())))
+                    .as(type.getName())
+                    .allMatch(used -> used.equals(own) || allowed.contains(used));
+        }
+    }
+
+    @ArchTest
+    static void everyFeatureIsInTheList(JavaClasses classes) {
+        assertThat(classes.stream()
+                        .filter(type -> type.isAssignableTo(Feature.class) && !type.isInterface())
+                        .map(JavaClass::getName))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(Extensions.of(Feature.class).stream()
+                        .map(feature -> feature.getClass().getName())
+                        .toList());
+    }
+
+    @ArchTest
     static final ArchRule purePackagesKnowOnlyTheJdkAndThemselves = classes()
             .that()
             .resideInAnyPackage(PURE)
@@ -146,6 +157,7 @@ class ArchitectureTest {
     static final ArchRule channelsAreKnownOnlyWhereSocketsAreMade = noClasses()
             .that()
             .resideOutsideOfPackages(CHANNEL_USERS)
+            .and(describe("are of the core or a policy", ArchitectureTest::isCoreOrPolicy))
             .should()
             .dependOnClassesThat(describe(
                     "are of Netty, but for buffers and event loops",
@@ -173,7 +185,7 @@ class ArchitectureTest {
     static void everyListedPackageExists(JavaClasses classes) {
         List<String> packages =
                 classes.stream().map(JavaClass::getPackageName).distinct().toList();
-        assertThat(packages).containsAll(ORDER.stream().map(name -> ROOT + name).toList());
+        assertThat(packages).containsAll(ORDER.stream().filter(name -> !name.equals(FEATURE)).map(name -> ROOT + name).toList());
         assertThat(PURE).allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
         assertThat(CHANNEL_USERS)
                 .allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
@@ -198,6 +210,7 @@ class ArchitectureTest {
                 .containsAll(CLOCK_READERS);
         assertThat(classes.stream()
                         .filter(resideOutsideOfPackages(CHANNEL_USERS))
+.filter(ArchitectureTest::isCoreOrPolicy)
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .map(dependency -> dependency.getTargetClass().getName())
                         .filter(name -> name.startsWith("io.netty."))
@@ -237,7 +250,20 @@ class ArchitectureTest {
 
     private static int position(JavaClass type) {
         String name = type.getPackageName();
-        return name.startsWith(ROOT) ? ORDER.indexOf(name.substring(ROOT.length())) : -1;
+        return name.startsWith(ROOT) ? ORDER.indexOf(isFeature(type) ? FEATURE : name.substring(ROOT.length())) : -1;
+    }
+
+    private static boolean isFeature(JavaClass type) {
+        return type.getPackageName().startsWith(ROOT + FEATURE + ".");
+    }
+
+    private static boolean isCoreOrPolicy(JavaClass type) {
+        return !isFeature(type) || directory(type.getPackageName()).startsWith("policy");
+    }
+
+    /** The directory of the feature or policy that a package belongs to, such as "drill" or "policy.auth". */
+    private static String directory(String packageName) {
+        return packageName.replaceFirst(".*\\.feature\\.((?:policy\\.)?\\w+).*", "$1");
     }
 
     private static boolean isOfJdkOrPure(JavaClass type) {

@@ -60,9 +60,9 @@ public final class ConfigSpec {
 
     static final Section ROOT = new Section(
             Section.join(
-                    List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS),
+                    List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, ALARMS, CLUSTER),
                     FeatureSpec.Place.TOP_LEVEL,
-                    List.of(ALARMS, CLUSTER, NamedNetworks.KEY, BandwidthGroupSpec.GROUPS)),
+                    List.of(NamedNetworks.KEY, BandwidthGroupSpec.GROUPS)),
             Map.of(
                     "$schema",
                     "https://json-schema.org/draft/2020-12/schema",

@@ -16,12 +16,12 @@ public final class Features implements Extensions.Provider {
     public List<Extension> extensions() {
         Extension[] all = {
             // Features start in this order and stop in reverse.
-            new io.millrace.proxy.feature.otlp.OtlpFeature(),
-            new io.millrace.proxy.feature.ha.HaFeature(),
             new io.millrace.proxy.feature.links.LinksFeature(),
             new io.millrace.proxy.feature.gtm.GtmFeature(),
             new io.millrace.proxy.feature.capacity.CapacityFeature(),
             new io.millrace.proxy.feature.drill.DrillFeature(),
+            new io.millrace.proxy.feature.ha.HaFeature(),
+            new io.millrace.proxy.feature.otlp.OtlpFeature(),
 
             // Route policies. Within a phase they run in this order.
             new io.millrace.proxy.feature.policy.split.SplitSpec(),

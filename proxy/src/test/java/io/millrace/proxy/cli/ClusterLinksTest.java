@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 class ClusterLinksTest {
 
     private static StatusReport status() throws CommandFailure {
-        return AdminClient.status(new AdminClient.Answer(200, """
+        return NodeStatus.of(new AdminClient.Answer(200, """
                 {"node": {"readiness": {"ready": true}},
                  "cluster": {"ready": true, "unreachable": ["lb-5"], "peers": [
                    {"name": "lb-2", "link": "direct", "via": [], "ready": true},
                    {"name": "lb-4", "link": "relayed", "via": ["lb-2", "lb-3"], "ready": true}]}}
-                """));
+                """)).core();
     }
 
     @Test

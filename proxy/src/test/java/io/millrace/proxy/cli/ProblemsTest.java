@@ -120,7 +120,7 @@ class ProblemsTest {
     @Test
     void anotherServersResponseIsRefusedWithAHint() {
         for (String body : List.of("<html>", "", "null", "[]", "{}", "{\"at\": \"noon\"}")) {
-            assertThatThrownBy(() -> AdminClient.status(new AdminClient.Answer(200, body)))
+            assertThatThrownBy(() -> NodeStatus.of(new AdminClient.Answer(200, body)))
                     .as(body)
                     .isInstanceOf(CommandFailure.class)
                     .hasMessageContaining("--address names an admin listener");

@@ -11,17 +11,24 @@ import org.junit.jupiter.api.Test;
 
 /** {@code docs/reference/CONFIGURATION.md} says what the program does. */
 final class ConfigurationDocTest {
+    private static final Path PAGE = Path.of("..", "docs", "reference", "CONFIGURATION.md");
+
     private String doc;
 
     @BeforeEach
     void read() throws IOException {
-        doc = Files.readString(Path.of("..", "docs", "reference", "CONFIGURATION.md"));
+        doc = Files.readString(PAGE);
     }
 
     @Test
-    void holdsTheTableOfTheSpecification() {
+    void holdsTheTableOfTheSpecification() throws IOException {
         String table = doc.substring(doc.indexOf("| key | value |"), doc.indexOf("<!-- End of the table. -->"));
+        if (Boolean.getBoolean("millrace.docs.update")) {
+            Files.writeString(PAGE, doc.replace(table, ReferenceTable.markdown()));
+            return;
+        }
         assertThat(table.lines())
+                .as("to regenerate the table, run this test with -Dmillrace.docs.update=true")
                 .containsExactlyElementsOf(ReferenceTable.markdown().lines().toList());
     }
 
