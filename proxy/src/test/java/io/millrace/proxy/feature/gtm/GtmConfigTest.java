@@ -17,7 +17,6 @@ import io.millrace.healthcheck.schedule.Check;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ConfigSchema;
 import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.JsonText;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
