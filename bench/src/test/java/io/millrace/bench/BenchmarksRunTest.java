@@ -2,13 +2,13 @@ package io.millrace.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
 import io.millrace.proxy.traffic.accesslog.AccessLogBenchmark;
 import io.millrace.proxy.traffic.http.BondBenchmark;
 import io.millrace.proxy.traffic.http.ExchangeCountsBenchmark;
 import io.millrace.proxy.traffic.http.ExchangeHeadsBenchmark;
 import io.millrace.proxy.traffic.http.HeadWriterBenchmark;
 import io.millrace.proxy.traffic.http.SessionBondBenchmark;
-import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
 import java.util.Collection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,13 +3,13 @@ package io.millrace.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
 import io.millrace.proxy.traffic.accesslog.AccessLogBenchmark;
 import io.millrace.proxy.traffic.http.BondBenchmark;
 import io.millrace.proxy.traffic.http.ExchangeCountsBenchmark;
 import io.millrace.proxy.traffic.http.ExchangeHeadsBenchmark;
 import io.millrace.proxy.traffic.http.HeadWriterBenchmark;
 import io.millrace.proxy.traffic.http.SessionBondBenchmark;
-import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
 import java.lang.management.ManagementFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;

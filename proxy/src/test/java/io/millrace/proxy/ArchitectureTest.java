@@ -8,9 +8,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.Extensions;
-import io.millrace.proxy.control.Feature;
-import io.millrace.proxy.node.Features;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -22,6 +19,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.node.Features;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,8 @@ class ArchitectureTest {
             config""".split("\\s+"));
 
     /** Logic without Netty, clock, chance or threads; it knows the JDK and itself. */
-    private static final String[] PURE = {ROOT + "backend.balance..", ROOT + "traffic.route..", ROOT + "traffic.wire.."};
+    private static final String[] PURE = {ROOT + "backend.balance..", ROOT + "traffic.route..", ROOT + "traffic.wire.."
+    };
 
     /** The only packages of the core that may use all of Netty. */
     private static final String[] CHANNEL_USERS = {
@@ -185,7 +186,11 @@ class ArchitectureTest {
     static void everyListedPackageExists(JavaClasses classes) {
         List<String> packages =
                 classes.stream().map(JavaClass::getPackageName).distinct().toList();
-        assertThat(packages).containsAll(ORDER.stream().filter(name -> !name.equals(FEATURE)).map(name -> ROOT + name).toList());
+        assertThat(packages)
+                .containsAll(ORDER.stream()
+                        .filter(name -> !name.equals(FEATURE))
+                        .map(name -> ROOT + name)
+                        .toList());
         assertThat(PURE).allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
         assertThat(CHANNEL_USERS)
                 .allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
@@ -210,7 +215,7 @@ class ArchitectureTest {
                 .containsAll(CLOCK_READERS);
         assertThat(classes.stream()
                         .filter(resideOutsideOfPackages(CHANNEL_USERS))
-.filter(ArchitectureTest::isCoreOrPolicy)
+                        .filter(ArchitectureTest::isCoreOrPolicy)
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .map(dependency -> dependency.getTargetClass().getName())
                         .filter(name -> name.startsWith("io.netty."))

@@ -77,7 +77,8 @@ final class ManualTest {
                 .allSatisfy(page -> {
                     Path own = page.resolveSibling("README.md");
                     Path index = PAGES.containsKey(own) && !page.equals(own) ? own : INDEX;
-                    assertThat(links(index).stream().anyMatch(link -> link.file().equals(page)))
+                    assertThat(links(index).stream()
+                                    .anyMatch(link -> link.file().equals(page)))
                             .as("%s links to %s", index, page)
                             .isTrue();
                 });
@@ -101,7 +102,9 @@ final class ManualTest {
                 .results()
                 .map(link -> new Link(
                         link.group(),
-                        link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1)).normalize(),
+                        link.group(1).isEmpty()
+                                ? page
+                                : page.resolveSibling(link.group(1)).normalize(),
                         link.group(2)))
                 .toList();
     }

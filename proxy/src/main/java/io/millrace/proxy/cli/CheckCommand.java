@@ -14,7 +14,6 @@ import io.millrace.proxy.node.admin.Admin;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,8 +48,7 @@ final class CheckCommand implements Callable<Integer> {
             ConfigFile.print(files.problems(), spec.commandLine().getErr());
             return ExitCode.MISUSED;
         }
-        files.warnings()
-                .forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
+        files.warnings().forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
         spec.commandLine().getOut().println(argument.file() + ": fine, " + summary(config));
         return explain.isRequested() ? explain(config) : ExitCode.FINE;
     }
@@ -76,6 +74,8 @@ final class CheckCommand implements Callable<Integer> {
         return "listeners " + config.listeners().size() + ", pools "
                 + config.pools().size() + ", endpoints " + endpoints
                 + Extensions.of(Feature.class).stream()
-.flatMap(feature -> feature.summary(config).stream()).map(count -> ", " + count).collect(Collectors.joining());
+                        .flatMap(feature -> feature.summary(config).stream())
+                        .map(count -> ", " + count)
+                        .collect(Collectors.joining());
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.cli;
 
-import java.util.List;
 import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.CommandFailure;
@@ -10,6 +9,7 @@ import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;

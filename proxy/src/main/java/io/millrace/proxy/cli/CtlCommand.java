@@ -1,25 +1,14 @@
 package io.millrace.proxy.cli;
 
-import java.util.LinkedHashMap;
-import io.millrace.proxy.control.client.Drainable;
-import io.millrace.proxy.control.client.Ctl;
+import io.millrace.proxy.cli.Tables.Member;
 import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.control.Feature;
-import io.millrace.proxy.cli.Tables.Member;
-import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcome;
-import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcomes;
 import io.millrace.proxy.control.admin.LogLevelRoutes.LogLevelReport;
-import io.millrace.proxy.node.admin.Service.ClientSession;
-import io.millrace.proxy.node.admin.Service.Connections;
-import io.millrace.proxy.node.admin.Service.Events;
-import io.millrace.proxy.node.admin.Service.Pools;
-import io.millrace.proxy.node.admin.Service.Sessions;
-import io.millrace.proxy.node.admin.Service.ZoneInPools;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.AdminClient.Answer;
-import io.millrace.proxy.control.client.AdminOptions;
 import io.millrace.proxy.control.client.CommandFailure;
-import io.millrace.proxy.control.client.DeliveryLines;
+import io.millrace.proxy.control.client.Ctl;
+import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.client.EventStream;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Harmless;
@@ -28,30 +17,34 @@ import io.millrace.proxy.control.client.ReportReader;
 import io.millrace.proxy.control.client.ScopeOption;
 import io.millrace.proxy.control.client.Screen;
 import io.millrace.proxy.control.client.Tone;
-import io.millrace.proxy.control.report.ChangeReport;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.ReloadReport;
+import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.control.report.ReloadResult;
-import java.io.PrintWriter;
+import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcome;
+import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcomes;
+import io.millrace.proxy.node.admin.Service.ClientSession;
+import io.millrace.proxy.node.admin.Service.Connections;
+import io.millrace.proxy.node.admin.Service.Events;
+import io.millrace.proxy.node.admin.Service.Pools;
+import io.millrace.proxy.node.admin.Service.Sessions;
+import io.millrace.proxy.node.admin.Service.ZoneInPools;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** {@code millrace ctl}: looks at a running node and steers it, by its admin API. */
 @Command(
@@ -95,7 +88,9 @@ final class CtlCommand extends Ctl {
         lines.add(TopPicture.title(status));
         lines.addAll(Tables.problems(status.problems(), PROBLEMS));
         lines.addAll(all.summaries());
-        if (!all.summaries().isEmpty() && status.listeners().isEmpty() && status.pools().isEmpty()) {
+        if (!all.summaries().isEmpty()
+                && status.listeners().isEmpty()
+                && status.pools().isEmpty()) {
             return lines;
         }
         lines.add(Line.plain(""));
@@ -205,7 +200,8 @@ final class CtlCommand extends Ctl {
         AdminClient client = client();
         Target target = target(order.target, client);
         if (target.other() != null && !value.equals("draining") && !value.equals("ready")) {
-            throw CommandFailure.misused(order.target + " is a " + target.other().word() + " (expected: drain, ready or restore)");
+            throw CommandFailure.misused(
+                    order.target + " is a " + target.other().word() + " (expected: drain, ready or restore)");
         }
         Map<String, Object> body = order.scope.addTo(because(order.reason));
         body.put(what, value);
@@ -236,9 +232,12 @@ final class CtlCommand extends Ctl {
         } else if (!pool.isEmpty()) {
             show(answer, PoolReport.ZoneReport.class, zone -> Tables.endpoints(Member.of(pool, zone.endpoints())));
         } else {
-            show(answer, ZoneInPools.class, zones -> Tables.endpoints(zones.pools().stream()
-                    .flatMap(each -> Member.of(each.pool(), each.zone().endpoints()).stream())
-                    .toList()));
+            show(
+                    answer,
+                    ZoneInPools.class,
+                    zones -> Tables.endpoints(zones.pools().stream()
+                            .flatMap(each -> Member.of(each.pool(), each.zone().endpoints()).stream())
+                            .toList()));
         }
     }
 
@@ -309,9 +308,7 @@ final class CtlCommand extends Ctl {
             lines.add(
                     outcome.delivered()
                             ? Line.plain(name + ": delivered")
-                            : new Line(
-                                    Tone.BAD,
-                                    name + ": failed: " + outcome.error()));
+                            : new Line(Tone.BAD, name + ": failed: " + outcome.error()));
         }
         return lines;
     }
@@ -354,9 +351,9 @@ final class CtlCommand extends Ctl {
         Answer answer = client().get("/config");
         if (!json) {
             ConfigReport config = answer.as(ConfigReport.class);
-            out().println(Harmless.line("# " + config.file() + ", sha256 "
-                    + config.sha256()));
-            out().println(Harmless.json(ReportReader.MAPPER.valueToTree(config.configuration()).toPrettyString()));
+            out().println(Harmless.line("# " + config.file() + ", sha256 " + config.sha256()));
+            out().println(Harmless.json(
+                    ReportReader.MAPPER.valueToTree(config.configuration()).toPrettyString()));
         } else {
             show(answer, List.of());
         }
@@ -398,7 +395,6 @@ final class CtlCommand extends Ctl {
         show(
                 level == null ? client.get("/log-level") : client.post("/log-level", body),
                 LogLevelReport.class,
-                answer -> List.of(Line.plain(Words.word(answer.level()) + " ("
-                        + Words.word(answer.source()) + ")")));
+                answer -> List.of(Line.plain(Words.word(answer.level()) + " (" + Words.word(answer.source()) + ")")));
     }
 }

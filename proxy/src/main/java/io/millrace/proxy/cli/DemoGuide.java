@@ -1,12 +1,12 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.config.OwnNameServer;
 import io.millrace.proxy.cli.demo.DemoDrill;
 import io.millrace.proxy.cli.demo.DemoPorts;
 import io.millrace.proxy.cli.demo.DemoTraffic;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.OwnNameServer;
 import io.millrace.proxy.config.Protocol;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.traffic.log.ProcessLog;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.Config;
@@ -16,6 +15,7 @@ import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.Reloads;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.node.admin.Admin;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

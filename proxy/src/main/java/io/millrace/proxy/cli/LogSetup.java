@@ -9,7 +9,6 @@ import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of the process: one line for each event on standard error, written by a thread of its own. {@link ProcessLog} sets the level and format.
@@ -47,7 +46,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.setLevel(Level.INFO);
         root.addAppender(log);
         // Changes made through the admin API are audited at every log level.
-        for (String audit : List.of("node.admin.Service", "node.admin.AlarmTests", "control.admin.Steering", "control.admin.LogLevelRoutes")) {
+        for (String audit : List.of(
+                "node.admin.Service",
+                "node.admin.AlarmTests",
+                "control.admin.Steering",
+                "control.admin.LogLevelRoutes")) {
             context.getLogger("io.millrace.proxy." + audit).setLevel(Level.INFO);
         }
         // That a connection of a member ended, of which the cluster's library warns, is told by the change of members.
@@ -73,6 +76,4 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             ProcessLog.mute(false);
         }
     }
-
-
 }

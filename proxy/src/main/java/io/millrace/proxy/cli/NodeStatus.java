@@ -1,15 +1,15 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.control.client.ReportReader;
-import io.millrace.proxy.control.client.CommandFailure;
-import io.millrace.proxy.control.client.AdminClient;
-import io.millrace.proxy.control.client.Line;
-import java.util.ArrayList;
-import io.millrace.proxy.control.report.StatusReport;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.control.StatusMember;
-import java.util.List;
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.ReportReader;
 import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.control.report.StatusReport;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A response to {@code GET /status}, as {@code ctl} and {@code top} show it.
@@ -31,10 +31,13 @@ record NodeStatus(StatusReport core, List<Line> summaries, List<Line> tables) {
         for (StatusMember<?> member : StatusMember.all()) {
             status.add(member, answer, problems);
         }
-        return core.problems() != null ? status : new NodeStatus(core.withProblems(problems), status.summaries, status.tables);
+        return core.problems() != null
+                ? status
+                : new NodeStatus(core.withProblems(problems), status.summaries, status.tables);
     }
 
-    private <T> void add(StatusMember<T> member, AdminClient.Answer answer, List<ProblemReport> problems) throws CommandFailure {
+    private <T> void add(StatusMember<T> member, AdminClient.Answer answer, List<ProblemReport> problems)
+            throws CommandFailure {
         T report = ReportReader.member(answer.text(), member.name(), member);
         if (report != null) {
             problems.addAll(member.problems(report));

@@ -29,12 +29,16 @@ final class Tables {
 
         /** Some of one pool. */
         static List<Member> of(String pool, List<EndpointReport> endpoints) {
-            return endpoints.stream().map(endpoint -> new Member(pool, endpoint)).toList();
+            return endpoints.stream()
+                    .map(endpoint -> new Member(pool, endpoint))
+                    .toList();
         }
 
         /** Those of some pools. */
         static List<Member> of(List<PoolReport> pools) {
-            return pools.stream().flatMap(pool -> of(pool.name(), pool.endpoints()).stream()).toList();
+            return pools.stream()
+                    .flatMap(pool -> of(pool.name(), pool.endpoints()).stream())
+                    .toList();
         }
     }
 
@@ -74,8 +78,7 @@ final class Tables {
                     Words.list(group.listeners()),
                     Words.bytes(group.bytesIn()),
                     Words.bytes(group.bytesOut()),
-                    group.throttledIn()
-                            + group.throttledOut(),
+                    group.throttledIn() + group.throttledOut(),
                     group.droppedDatagrams());
         }
         return table.lines();
@@ -101,8 +104,7 @@ final class Tables {
     /** The shares of a pool's tiers, the first one first. */
     static String tiers(PoolReport pool) {
         List<String> shares = new ArrayList<>();
-        pool.tiers()
-                .forEach(tier -> shares.add(Percent.coarse(tier.share())));
+        pool.tiers().forEach(tier -> shares.add(Percent.coarse(tier.share())));
         return String.join(" | ", shares);
     }
 
@@ -180,8 +182,7 @@ final class Tables {
         }
         TextTable digests = new TextTable("SESSIONS OF", "DIGEST");
         for (ClusterReport.DigestReport each : cluster.digests()) {
-            digests.add(
-                    Tone.PLAIN, each.pool(), each.digest());
+            digests.add(Tone.PLAIN, each.pool(), each.digest());
         }
         List<Line> lines = new ArrayList<>();
         lines.add(new Line(

@@ -1,12 +1,12 @@
 package io.millrace.proxy.cli;
 
-import java.util.ArrayList;
-import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.config.Nearest;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.PoolReport;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,7 +47,9 @@ record Target(Kind kind, String pool, String path, Drainable other) {
         Matcher explicit = EXPLICIT.matcher(words);
         for (Drainable kind : others.keySet()) {
             others.get(kind).forEach(name -> known.putIfAbsent(name, Set.of(other(kind, name))));
-            if (!known.containsKey(words) && explicit.matches() && explicit.group(1).equals(kind.word())) {
+            if (!known.containsKey(words)
+                    && explicit.matches()
+                    && explicit.group(1).equals(kind.word())) {
                 return other(kind, explicit.group(2));
             }
             if (!others.get(kind).isEmpty()) {

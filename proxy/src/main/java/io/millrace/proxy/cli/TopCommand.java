@@ -58,7 +58,8 @@ final class TopCommand implements Callable<Integer> {
         StatusReport first = NodeStatus.of(client.get("/status")).core();
         if (once || !Screen.isTerminal()) {
             isOverInASecond();
-            Screen.print(new TopPicture(first, NodeStatus.of(client.get("/status")).core()).lines(ALL_LINES), out);
+            Screen.print(
+                    new TopPicture(first, NodeStatus.of(client.get("/status")).core()).lines(ALL_LINES), out);
             return ExitCode.FINE;
         }
         try (Terminal terminal = new Terminal(out, quit)) {
@@ -81,7 +82,8 @@ final class TopCommand implements Callable<Integer> {
     }
 
     /** A node that does not answer is asked again, below its last picture's first line. */
-    private void watch(AdminClient client, StatusReport first, Terminal terminal) throws IOException, InterruptedException {
+    private void watch(AdminClient client, StatusReport first, Terminal terminal)
+            throws IOException, InterruptedException {
         StatusReport before = first;
         StatusReport now = first;
         do {

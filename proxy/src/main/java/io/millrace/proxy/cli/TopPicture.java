@@ -31,8 +31,7 @@ final class TopPicture {
 
     TopPicture(StatusReport before, StatusReport now) {
         this.now = now;
-        this.seconds =
-                (now.uptimeMillis() - before.uptimeMillis()) / 1000.0;
+        this.seconds = (now.uptimeMillis() - before.uptimeMillis()) / 1000.0;
         Member.of(before.pools()).forEach(member -> this.before.put(key(member), member.endpoint()));
     }
 
@@ -111,8 +110,7 @@ final class TopPicture {
 
     private long served(Member member) {
         EndpointReport earlier = before.getOrDefault(key(member), member.endpoint());
-        return member.endpoint().exchanges()
-                - earlier.exchanges();
+        return member.endpoint().exchanges() - earlier.exchanges();
     }
 
     private long failed(Member member) {

@@ -1,12 +1,12 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.traffic.log.ProcessLog;
 import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Transport;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.Versions;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.millrace.proxy.config;
 
-import java.util.Objects;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.name.NamePolicy;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -40,7 +40,11 @@ public record Config(
 
     /** The settings of a feature, by their class or an interface of it; null if there are none. */
     public <T> T find(Class<T> type) {
-        return features.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
+        return features.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElse(null);
     }
 
     public VirtualAddresses virtualAddresses() {

@@ -28,8 +28,10 @@ public final class ConfigSpec {
     static final int MAX_CONNECTIONS = 10_000_000;
 
     private static final List<FeatureSpec> FEATURES = Extensions.of(FeatureSpec.class);
-    static final List<Key<?>> STANDALONE =
-            FEATURES.stream().<Key<?>>map(FeatureSpec::standaloneKey).filter(Objects::nonNull).toList();
+    static final List<Key<?>> STANDALONE = FEATURES.stream()
+            .<Key<?>>map(FeatureSpec::standaloneKey)
+            .filter(Objects::nonNull)
+            .toList();
 
     static final Key<Values> NODE = Key.section("node", NodeSpec.SECTION, "Settings of this process");
     static final Key<Values> LOG = Key.section("log", LogSpec.SECTION, "The process log on standard error");
@@ -38,7 +40,9 @@ public final class ConfigSpec {
     static final Key<List<Located<Values>>> LISTENERS = Key.optional(
             "listeners",
             ListType.of("listeners", ListenerSpec.SECTION, 1, MAX_LISTENERS),
-            STANDALONE.stream().map(key -> " without `" + key.name() + "`").collect(Collectors.joining(" and", "**required**", "")),
+            STANDALONE.stream()
+                    .map(key -> " without `" + key.name() + "`")
+                    .collect(Collectors.joining(" and", "**required**", "")),
             "Addresses that accept clients, and where their traffic goes");
     public static final Key<List<Located<Values>>> POOLS = Key.optional(
             "pools",
@@ -57,7 +61,6 @@ public final class ConfigSpec {
     public static final Key<Values> ADMIN =
             Key.optional("admin", AdminSpec.SECTION, "none", "HTTP admin API, for monitoring and control");
 
-
     static final Section ROOT = new Section(
             Section.join(
                     List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, ALARMS, CLUSTER),
@@ -70,7 +73,8 @@ public final class ConfigSpec {
                     "Millrace configuration",
                     "anyOf",
                     Stream.concat(Stream.of(LISTENERS), STANDALONE.stream())
-.map(ConfigSpec::required).toList()));
+                            .map(ConfigSpec::required)
+                            .toList()));
 
     private ConfigSpec() {}
 
@@ -110,7 +114,9 @@ public final class ConfigSpec {
 
     /** The names of the pools, as far as they were not refused. */
     public static List<String> poolNames(Values root) {
-        return CrossChecks.said(CrossChecks.present(root.items(POOLS)), PoolSpec.NAME).stream().map(Located::value).toList();
+        return CrossChecks.said(CrossChecks.present(root.items(POOLS)), PoolSpec.NAME).stream()
+                .map(Located::value)
+                .toList();
     }
 
     /** The configuration of values without a problem. */
@@ -146,7 +152,10 @@ public final class ConfigSpec {
                         .toList(),
                 cluster,
                 LogSpec.build(root.of(LOG)),
-                FEATURES.stream().map(feature -> feature.build(root, reading)).filter(Objects::nonNull).toList());
+                FEATURES.stream()
+                        .map(feature -> feature.build(root, reading))
+                        .filter(Objects::nonNull)
+                        .toList());
     }
 
     private static Set<String> layer4Pools(List<ListenerConfig> listeners) {

@@ -87,7 +87,8 @@ public final class CrossChecks {
     }
 
     /** Refuses every item after the first with the same identity; {@code written} is how an item reads in the file. */
-    public static <T> void refuseRepeated(String what, List<Located<T>> items, Function<T, String> written, Reading reading) {
+    public static <T> void refuseRepeated(
+            String what, List<Located<T>> items, Function<T, String> written, Reading reading) {
         Map<String, Spot> first = new HashMap<>();
         for (Located<T> item : items) {
             String identity = written.apply(item.value());

@@ -2,9 +2,9 @@ package io.millrace.proxy.config;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** What a feature adds to the configuration file. The methods get the values of the whole file. */
 @NullMarked

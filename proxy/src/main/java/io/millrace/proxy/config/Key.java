@@ -32,8 +32,7 @@ public record Key<T>(String name, ValueType<T> type, boolean required, T default
             // Its short form is a name, which may be "off" unless the default says otherwise.
             return "off".equals(defaultText);
         }
-        return (type.isSection() || type instanceof SectionOrList)
-                && "none".equals(defaultText);
+        return (type.isSection() || type instanceof SectionOrList) && "none".equals(defaultText);
     }
 
     /** Whether this is a section that means the same when it is empty and when it is left out. */

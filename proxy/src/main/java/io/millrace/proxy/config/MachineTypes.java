@@ -15,8 +15,9 @@ public final class MachineTypes {
                     IP_EXPECTED, MAX_ADDRESS_LENGTH, IP_FORM, text -> unicast(text, IP_EXPECTED))
             .expanding(Variables.Scope.ANYWHERE);
 
-    public static final ScalarType<String> INTERFACE = Scalars.text("a network interface such as eth0", 15, "[A-Za-z0-9_][A-Za-z0-9_.-]*", text -> text)
-                    .expanding(Variables.Scope.ANYWHERE);
+    public static final ScalarType<String> INTERFACE = Scalars.text(
+                    "a network interface such as eth0", 15, "[A-Za-z0-9_][A-Za-z0-9_.-]*", text -> text)
+            .expanding(Variables.Scope.ANYWHERE);
 
     private MachineTypes() {}
 

@@ -135,8 +135,7 @@ public final class NamedNetworks {
     }
 
     /** The network that is named at {@code spot}; null if a block is written there. */
-    public @Nullable
-    String nameAt(Spot spot) {
+    public @Nullable String nameAt(Spot spot) {
         return uses.get(spot);
     }
 

@@ -54,7 +54,12 @@ public final class PolicySpec {
     }
 
     static Policies listenerPolicies(Values listener) {
-        return build(OF_LISTENER.stream().filter(type -> type.phase() != Phase.ACTION).toList(), listener, false);
+        return build(
+                OF_LISTENER.stream()
+                        .filter(type -> type.phase() != Phase.ACTION)
+                        .toList(),
+                listener,
+                false);
     }
 
     /** Those of the route that a listener without routes stands for. */

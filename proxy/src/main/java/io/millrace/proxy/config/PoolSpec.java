@@ -68,10 +68,14 @@ public final class PoolSpec {
     public static final Key<Integer> WEIGHT =
             Key.withDefault("weight", Scalars.whole(0, 256), "1", "Relative share of traffic; 0 for no new traffic");
     private static final ShortForm<InetSocketAddress> ENDPOINT = new ShortForm<>(
-            new Section(Section.join(List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT), FeatureSpec.Place.ENDPOINT, List.of())),
+            new Section(Section.join(
+                    List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT),
+                    FeatureSpec.Place.ENDPOINT,
+                    List.of())),
             ADDRESS);
 
-    public static final Key<String> ZONE_NAME = Key.required("name", Scalars.name("a zone"), "Zone name, unique in its pool");
+    public static final Key<String> ZONE_NAME =
+            Key.required("name", Scalars.name("a zone"), "Zone name, unique in its pool");
     static final Key<Role> ROLE = Key.withDefault(
             "role",
             Scalars.oneOf(Role.class),
@@ -87,7 +91,10 @@ public final class PoolSpec {
             "endpoints",
             ListType.of("endpoints", ENDPOINT, 1, ConfigSpec.MAX_ENDPOINTS),
             "Backend servers, each an address or a mapping of these keys");
-    private static final Section ZONE = new Section(Section.join(List.of(ZONE_NAME, ROLE, TIER, STATE), FeatureSpec.Place.ZONE, List.of(ZoneNetworks.NETWORK, ENDPOINTS)))
+    private static final Section ZONE = new Section(Section.join(
+                    List.of(ZONE_NAME, ROLE, TIER, STATE),
+                    FeatureSpec.Place.ZONE,
+                    List.of(ZoneNetworks.NETWORK, ENDPOINTS)))
             .withDefaults(DependentDefault.when(zone -> zone.of(TIER) != null && zone.of(TIER) > 0, ROLE, Role.BACKUP));
 
     public static final Key<String> NAME =
@@ -137,23 +144,28 @@ public final class PoolSpec {
             "Instead of zones: the endpoints of one primary zone named " + DEFAULT_ZONE);
 
     static final Section SECTION = new Section(
-Section.join(List.of(NAME, BALANCE,
-                            HashSpec.HASH,
-                            AffinitySpec.AFFINITY,
-                            TIMEOUTS,
-                            EndpointLimitsSpec.LIMITS,
-                            IDLE_CONNECTIONS,
-                            RETRY_BUDGET,
-                            UpstreamSpec.TLS,
-                            UpstreamSpec.PROTOCOL,
-                            UpstreamSpec.HTTP2,
-                            UpstreamSpec.PROXY_PROTOCOL,
-                            HEALTH_CHECK,
-                            EJECTION,
-                            FAILOVER,
-                            ConnectionPolicySpec.CONNECT_RETRY,
-                            ConnectionPolicySpec.CLOSE_ON_DOWN,
-                            TcpKeepaliveSpec.OF_POOL), FeatureSpec.Place.POOL, List.of(ZONES, POOL_ENDPOINTS)),
+                    Section.join(
+                            List.of(
+                                    NAME,
+                                    BALANCE,
+                                    HashSpec.HASH,
+                                    AffinitySpec.AFFINITY,
+                                    TIMEOUTS,
+                                    EndpointLimitsSpec.LIMITS,
+                                    IDLE_CONNECTIONS,
+                                    RETRY_BUDGET,
+                                    UpstreamSpec.TLS,
+                                    UpstreamSpec.PROTOCOL,
+                                    UpstreamSpec.HTTP2,
+                                    UpstreamSpec.PROXY_PROTOCOL,
+                                    HEALTH_CHECK,
+                                    EJECTION,
+                                    FAILOVER,
+                                    ConnectionPolicySpec.CONNECT_RETRY,
+                                    ConnectionPolicySpec.CLOSE_ON_DOWN,
+                                    TcpKeepaliveSpec.OF_POOL),
+                            FeatureSpec.Place.POOL,
+                            List.of(ZONES, POOL_ENDPOINTS)),
                     Map.of(
                             "oneOf",
                             List.of(

@@ -13,7 +13,8 @@ public final class ProbeSpec {
     private static final int MAX_WORDS = 64;
     private static final List<StatusRange> SUCCESSFUL = List.of(new StatusRange(200, 399));
 
-    public static final Key<CheckType> TYPE = Key.required("type", Scalars.oneOf(CheckType.class), "Type of health check");
+    public static final Key<CheckType> TYPE =
+            Key.required("type", Scalars.oneOf(CheckType.class), "Type of health check");
 
     static final Key<String> PATH = Key.withDefault("path", ProbeTypes.path(), "/", "Request path (http, https)");
     static final Key<String> METHOD =

@@ -184,7 +184,8 @@ final class RouteWarnings {
     /** Their keys. Authentication or an allow list stands in for any guard: such a route is meant for insiders. */
     private static List<String> missingGuards(RouteConfig rival, RouteConfig guarded) {
         Policies own = rival.policies();
-        List<Protection> kinds = own.all().stream().map(PolicyConfig::protection).toList();
+        List<Protection> kinds =
+                own.all().stream().map(PolicyConfig::protection).toList();
         if (kinds.contains(Protection.AUTHENTICATION) || kinds.contains(Protection.ALLOW)) {
             return List.of();
         }

@@ -16,7 +16,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  * @param form the JSON Schema of the value without variables
  * @param scope where in the text environment variables are expanded
  */
-public record ScalarType<T>(String expected, Set<Tag> tags, Map<String, Object> form, Parse<T> parse, Variables.Scope scope)
+public record ScalarType<T>(
+        String expected, Set<Tag> tags, Map<String, Object> form, Parse<T> parse, Variables.Scope scope)
         implements ValueType<T> {
 
     static final Map<String, Object> WITH_VARIABLE = Map.of("type", "string", "pattern", "\\$\\{");

@@ -44,7 +44,9 @@ public final class Section implements ValueType<Values> {
 
     /** The keys of a core section, with those of the features between {@code first} and {@code last}. */
     static List<Key<?>> join(List<Key<?>> first, FeatureSpec.Place place, List<Key<?>> last) {
-        return Stream.of(first.stream(), FeatureSpec.allKeys(place), last.stream()).flatMap(keys -> keys).toList();
+        return Stream.of(first.stream(), FeatureSpec.allKeys(place), last.stream())
+                .flatMap(keys -> keys)
+                .toList();
     }
 
     /** This section with defaults that follow other values. The rules apply in order. */

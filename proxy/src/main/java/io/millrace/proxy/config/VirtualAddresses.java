@@ -1,9 +1,9 @@
 package io.millrace.proxy.config;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import java.net.InetAddress;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The addresses that move between the nodes of a site. The settings of a feature supply them. */
 @NullMarked

@@ -1,10 +1,10 @@
 package io.millrace.proxy.control;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.config.ConfigProblem;
+import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A part of a node cannot take a configuration. The message says what the operator has to change. */
 @NullMarked

@@ -1,13 +1,13 @@
 package io.millrace.proxy.control;
 
-import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.FeatureSpec;
+import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.net.tls.Loading;
 import java.util.List;
-import io.millrace.proxy.config.FeatureSpec;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.Config;
-import io.millrace.proxy.control.admin.Route;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A capability of Millrace that lives in one directory under {@code feature} and has one line in {@code node.Features}.

@@ -1,13 +1,13 @@
 package io.millrace.proxy.control;
 
+import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.net.tls.FromFiles;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import io.millrace.proxy.backend.pool.Pools;
-import java.util.List;
-import io.millrace.proxy.net.tls.FromFiles;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.AccessLogConfig;
 
 /**
  * The running part of a {@link Feature}. The node calls these methods in the order in which they stand here; with each reload

@@ -1,16 +1,12 @@
 package io.millrace.proxy.control;
 
-import java.util.List;
-import java.util.Collections;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.net.loop.Worker;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,15 +1,15 @@
 package io.millrace.proxy.control;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.traffic.accesslog.LineSink;
-import io.millrace.proxy.backend.health.NodeHealth;
 import java.util.List;
 import java.util.function.Supplier;
-import io.millrace.proxy.control.decision.NodeDecisions;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.AccessLogConfig;
-import io.millrace.proxy.control.report.InForce;
 
 /**
  * What a feature may use of its node.

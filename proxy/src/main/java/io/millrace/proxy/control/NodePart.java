@@ -1,8 +1,8 @@
 package io.millrace.proxy.control;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.proxy.config.Config;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of a node that follows the configuration: listening sockets, logs, TLS, sessions and so on. A start and a

@@ -1,13 +1,13 @@
 package io.millrace.proxy.control;
 
-import java.util.Map;
-import io.millrace.proxy.control.decision.NodeCondition;
-import java.util.List;
 import io.millrace.healthcheck.schedule.Check;
-import java.net.InetAddress;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.decision.NodeCondition;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** What a feature adds to a cluster node's judgment of itself. Threading: any thread; no method may wait. */
 @NullMarked

@@ -1,13 +1,13 @@
 package io.millrace.proxy.control;
 
-import io.millrace.proxy.control.client.Line;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import io.millrace.proxy.config.Extensions;
-import io.millrace.proxy.control.report.ProblemReport;
-import java.util.Objects;
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.report.ProblemReport;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A feature's member of {@code GET /status}, with what follows from it. All but {@link #read} are pure functions of the

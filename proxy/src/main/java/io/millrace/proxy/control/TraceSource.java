@@ -1,9 +1,9 @@
 package io.millrace.proxy.control;
 
-import io.millrace.proxy.traffic.http.Tracing;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.traffic.http.Tracing;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A part that has requests traced. */
 @NullMarked

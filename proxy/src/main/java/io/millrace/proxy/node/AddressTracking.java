@@ -1,9 +1,9 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.config.VirtualAddresses;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.VirtualAddresses;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeConditions;
 import io.millrace.sessionsync.key.Mix;
@@ -49,9 +49,7 @@ final class AddressTracking {
 
     /** The same on all nodes that serve the same addresses; 0 for none. */
     static long hash(VirtualAddresses ha) {
-        return ha.ips().stream()
-                .mapToLong(ip -> Mix.name(IpLiteral.text(ip)))
-                .sum();
+        return ha.ips().stream().mapToLong(ip -> Mix.name(IpLiteral.text(ip))).sum();
     }
 
     private static List<Pool> tracked(VirtualAddresses ha, Collection<Pool> pools) {

@@ -1,11 +1,11 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.control.ConfigChangeException;
-import java.util.Objects;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**

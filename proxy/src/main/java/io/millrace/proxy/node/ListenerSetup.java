@@ -100,7 +100,11 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     }
 
     private Tracing tracingOrNull(ListenerConfig listener) {
-        return told.tracers().stream().map(source -> source.tracing(config, listener.name())).filter(Objects::nonNull).findFirst().orElse(null);
+        return told.tracers().stream()
+                .map(source -> source.tracing(config, listener.name()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private static Http2Settings http2(Http2Config config) {

@@ -14,11 +14,9 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
-import io.millrace.proxy.net.egress.Links;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -108,7 +106,10 @@ public final class Node {
         workers.watchFrom(health.wire().loop());
         hostNames = new HostNames(health, () -> this.snapshot.pools().all(), Seeds.next(), this::putAddressesInForce);
         decisions = new NodeDecisions(config, health);
-        tls = new NodeTls(next -> Stream.concat(health.fromFiles(next).stream(), this.features.collect(part -> part.watchedFiles(next)).stream()).toList());
+        tls = new NodeTls(next -> Stream.concat(
+                        health.fromFiles(next).stream(),
+                        this.features.collect(part -> part.watchedFiles(next)).stream())
+                .toList());
         logs = new NodeLogs(count, next -> this.features.collect(part -> part.logs(next)));
         listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener());
         sessions = new NodeSessions(node.name(), count);

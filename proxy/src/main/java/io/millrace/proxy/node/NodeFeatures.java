@@ -1,21 +1,21 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.function.Function;
-import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.control.NodeContext;
-import java.util.function.Supplier;
-import io.millrace.proxy.control.decision.NodeDecisions;
-import io.millrace.proxy.control.Feature;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.backend.health.NodeHealth;
-import java.util.List;
-import io.millrace.proxy.control.FeaturePart;
-import io.millrace.proxy.control.report.InForce;
-import io.millrace.proxy.traffic.accesslog.LineSink;
-import io.millrace.proxy.config.Extensions;
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.traffic.accesslog.LineSink;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /** The running parts of a node's features, and the view of the node that they get. */
 @NullMarked

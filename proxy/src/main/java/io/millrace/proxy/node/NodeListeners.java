@@ -1,11 +1,11 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.config.VirtualAddresses;
-import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import io.millrace.proxy.net.loop.DownstreamConnection;
@@ -79,7 +79,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                 for (int index = 0; index < config.binds().size(); index++) {
                     BindKey key = BindKey.of(config, index);
                     Binding kept = bindings.get(key);
-                    BoundSocket socket = kept == null ? open(key, owner, config, next.virtualAddresses(), opened) : kept.socket();
+                    BoundSocket socket =
+                            kept == null ? open(key, owner, config, next.virtualAddresses(), opened) : kept.socket();
                     nextBindings.put(key, new Binding(socket, owner, config));
                 }
             }
@@ -97,7 +98,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                 : new Listener(config.name(), config.protocol(), settings, admission, httpWorkers);
     }
 
-    private BoundSocket open(BindKey key, Listener owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
+    private BoundSocket open(
+            BindKey key, Listener owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
             throws BindException {
         boolean portIsOurs = Stream.concat(sockets().stream(), opened.stream())
                 .anyMatch(socket -> socket.datagrams() == key.datagrams()

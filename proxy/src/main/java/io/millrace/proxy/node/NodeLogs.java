@@ -1,10 +1,9 @@
 package io.millrace.proxy.node;
 
-import java.util.function.Function;
-import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.LineSink;
@@ -13,8 +12,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** The access logs of a node, by listener name, and the logs of its features. */
 @NullMarked
@@ -32,7 +31,8 @@ final class NodeLogs implements NodePart<Map<String, AccessLog>> {
     @Override
     public Prepared<Map<String, AccessLog>> prepare(Config next) throws ConfigChangeException {
         List<ConfigProblem> problems = new ArrayList<>();
-        LineSinks.Opened opened = sinks.open(next.listeners(), further.apply(next), next.node().name(), problems);
+        LineSinks.Opened opened =
+                sinks.open(next.listeners(), further.apply(next), next.node().name(), problems);
         if (!problems.isEmpty()) {
             sinks.abandon(opened);
             throw new ConfigChangeException(problems);

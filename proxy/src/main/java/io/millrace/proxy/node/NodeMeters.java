@@ -1,7 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.control.decision.NodeDecisions;
-import io.millrace.proxy.control.FeaturePart;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -10,7 +8,9 @@ import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.Lifetime;

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.control.ConfigChangeException;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.session.HashSecret;
@@ -9,6 +8,7 @@ import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.NanoClock;

@@ -2,7 +2,6 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.control.ConfigChangeException;
 
-
 /** The node could not start. The message says what the operator has to change. */
 public final class NodeStartException extends ConfigChangeException {
 

@@ -1,10 +1,8 @@
 package io.millrace.proxy.node;
 
-import java.util.function.Function;
-import io.millrace.proxy.control.ConfigChangeException;
-import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
@@ -12,6 +10,7 @@ import io.millrace.proxy.net.tls.Loading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -67,10 +67,14 @@ final class PlanCompiler {
     private PlanBuilder compile(Set<Phase> phases, Policies route, PolicyContext context) {
         PlanBuilder plan = new PlanBuilder();
         for (Phase phase : phases) {
-            if (phase == Phase.RESPONSE && listener.tls() != null && listener.tls().hsts() != null) {
+            if (phase == Phase.RESPONSE
+                    && listener.tls() != null
+                    && listener.tls().hsts() != null) {
                 plan.filterResponses(new Hsts(listener.tls().hsts()));
             }
-            List<PolicyKey<?, ?>> types = PolicySpec.TYPES.stream().filter(type -> type.phase() == phase).toList();
+            List<PolicyKey<?, ?>> types = PolicySpec.TYPES.stream()
+                    .filter(type -> type.phase() == phase)
+                    .toList();
             types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));
             types.forEach(type -> addOwn((PolicyType<?, ?>) type, route, context, plan));
             if (phase == Phase.GUARD) {

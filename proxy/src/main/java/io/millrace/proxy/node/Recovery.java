@@ -1,11 +1,7 @@
 package io.millrace.proxy.node;
 
-import java.util.LinkedHashMap;
-import java.util.Objects;
-import io.millrace.healthcheck.schedule.Check;
-import io.millrace.proxy.control.RecoveryPart;
-import io.millrace.proxy.config.VirtualAddresses;
 import io.micrometer.core.instrument.Tags;
+import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.health.Reachability;
@@ -15,6 +11,8 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.DetectionProfile;
+import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.control.RecoveryPart;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.NodeCondition;
@@ -25,8 +23,10 @@ import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.replicate.Replica;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -136,7 +136,11 @@ public final class Recovery {
     }
 
     private @Nullable String withdrawal() {
-        return parts.stream().map(RecoveryPart::withdrawal).filter(Objects::nonNull).findFirst().orElse(null);
+        return parts.stream()
+                .map(RecoveryPart::withdrawal)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     void addMeters(Registration meters) {

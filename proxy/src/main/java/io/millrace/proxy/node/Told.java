@@ -1,10 +1,9 @@
 package io.millrace.proxy.node;
 
-import java.util.List;
-import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.stats.trace.SpanQueue;
+import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
+import java.util.List;
 import java.util.Map;
 
 /**

@@ -57,7 +57,9 @@ final class CommandReferenceTest {
         }
         for (ArgSpec argument : arguments) {
             String cells = "`" + label(argument) + "`\t" + text(argument.description());
-            page.append("| ").append(cells.replace("|", "\\|").replace("\t", " | ")).append(" |\n");
+            page.append("| ")
+                    .append(cells.replace("|", "\\|").replace("\t", " | "))
+                    .append(" |\n");
         }
     }
 

@@ -21,7 +21,8 @@ class ProblemsTest {
 
     private static StatusReport status(String members) throws CommandFailure {
         String json = "{'node': {'readiness': {'ready': true}}, " + members + "}";
-        return NodeStatus.of(new AdminClient.Answer(200, json.replace('\'', '"'))).core();
+        return NodeStatus.of(new AdminClient.Answer(200, json.replace('\'', '"')))
+                .core();
     }
 
     private static List<String> lines(StatusReport status) {
@@ -71,7 +72,8 @@ class ProblemsTest {
     @Test
     void aRecoveredPoolOffersItsFailbackAndFailedRequestsComeFirst() throws CommandFailure {
         String pool = onBackup("p", "up", "'heldBack': true, 'mayFailBack': true, 'failedPercent': 4,");
-        List<ProblemReport> problems = status("'pools': [" + pool + "]").problems().items();
+        List<ProblemReport> problems =
+                status("'pools': [" + pool + "]").problems().items();
         assertThat(problems).map(ProblemReport::severity).containsExactly(Severity.CRITICAL, Severity.RECOVERING);
         assertThat(problems.get(0).text()).isEqualTo("pool p: 4 % of the requests fail");
         assertThat(problems.get(1).action()).isEqualTo(new ProblemAction("failback", "p", null, null));

@@ -1,19 +1,17 @@
 package io.millrace.proxy.compat;
 
-import io.millrace.proxy.control.admin.Route;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.feature.drill.DrillPlanReader;
-import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.stats.metrics.PrometheusText;
 import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;

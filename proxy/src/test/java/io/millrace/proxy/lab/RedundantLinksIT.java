@@ -2,11 +2,11 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.feature.links.NodeLinks;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.feature.links.LinkStatus;
+import io.millrace.proxy.feature.links.NodeLinks;
 import io.millrace.proxy.net.egress.Link;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
@@ -193,7 +193,8 @@ class RedundantLinksIT {
             awaitLinks(LinkStatus.State.UP, LinkStatus.State.UP, LinkStatus.State.UP);
 
             nft("add rule inet lab in iifname eth1 drop");
-            requireConnectsToLeave(node.node().context().part(NodeLinks.class).links().named("line-1"));
+            requireConnectsToLeave(
+                    node.node().context().part(NodeLinks.class).links().named("line-1"));
             awaitSources(LINE_2);
 
             nft("add rule inet lab in iifname eth2 drop");
@@ -280,12 +281,17 @@ class RedundantLinksIT {
             Await.until(
                     PATIENCE,
                     () -> List.of(expected) + ", not "
-                            + node.node().context().part(NodeLinks.class).health().status(),
+                            + node.node()
+                                    .context()
+                                    .part(NodeLinks.class)
+                                    .health()
+                                    .status(),
                     () -> states().toList().equals(List.of(expected)));
         }
 
         private Stream<LinkStatus.State> states() {
-            return node.node().context().part(NodeLinks.class).health().status().stream().map(LinkStatus::state);
+            return node.node().context().part(NodeLinks.class).health().status().stream()
+                    .map(LinkStatus::state);
         }
 
         private void nft(String command) throws Exception {

@@ -105,7 +105,10 @@ final class TutorialIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Await.until(BOUND, () -> "the end of\n" + commands + read(log), () -> EXIT.matcher(read(log)).find());
+        Await.until(
+                BOUND,
+                () -> "the end of\n" + commands + read(log),
+                () -> EXIT.matcher(read(log)).find());
         output = read(log);
         return output;
     }

@@ -18,11 +18,19 @@ final class PolicyTypesTest {
 
     @Test
     void theListOfFeaturesHasEveryPolicyOnce() throws Exception {
-        Path classes = Path.of(Features.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path classes = Path.of(Features.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         List<String> written = new ArrayList<>();
         try (Stream<Path> files = Files.walk(classes.resolve("io/millrace/proxy/feature"))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-                String name = classes.relativize(file).toString().replace(".class", "").replace('/', '.');
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                String name = classes.relativize(file)
+                        .toString()
+                        .replace(".class", "")
+                        .replace('/', '.');
                 Class<?> type = Class.forName(name, false, Features.class.getClassLoader());
                 if (PolicyKey.class.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers())) {
                     written.add(name);

@@ -1,8 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.feature.gtm.GtmConfig;
-import io.millrace.proxy.feature.gtm.GtmDecisions;
-import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.model.OverrideTarget;
 import io.millrace.gtm.zone.ServiceAnswer;
@@ -19,6 +16,8 @@ import io.millrace.proxy.backend.session.PoolTables;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.feature.gtm.GtmConfig;
+import io.millrace.proxy.feature.gtm.GtmDecisions;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.SimulatedWorkers;
 import io.millrace.proxy.net.loop.Worker;
@@ -108,7 +107,8 @@ final class SimulatedBalancer implements Network {
         replica = new Replica(settings, router, record -> {}, Pace.UNBROKEN);
         router.deliverTo(replica);
         replica.share(decisions.store().shared());
-        recovery = new Recovery(decisions, List.of(gtm), health, List.of(worker), replica, config.cluster(), () -> serving);
+        recovery = new Recovery(
+                decisions, List.of(gtm), health, List.of(worker), replica, config.cluster(), () -> serving);
         router.onMembers(
                 site.nodes().stream()
                         .filter(other -> site.linked(index, other.index))
@@ -148,7 +148,8 @@ final class SimulatedBalancer implements Network {
             TrafficManager manager = new TrafficManager(
                     health.wire(), health.prober(), clocks.monotonic(), clocks.wall(), site.random.nextLong(), 1_000);
             try {
-                TrafficManager.Prepared traffic = manager.prepare(GtmConfig.of(config).traffic());
+                TrafficManager.Prepared traffic =
+                        manager.prepare(GtmConfig.of(config).traffic());
                 gtm.commitTraffic(manager, traffic, GtmConfig.of(config).downQuorum());
                 resolvers = traffic.resolvers();
             } catch (IOException e) {

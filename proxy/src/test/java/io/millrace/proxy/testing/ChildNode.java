@@ -62,8 +62,11 @@ public final class ChildNode implements AutoCloseable {
 
     /** Classes lie in files here, not in an open jar, and the first load sample may come when no descriptor is free. */
     private static void loadSamplingClasses() throws ClassNotFoundException {
-        for (String name :
-                List.of("feature.capacity.DemandMessage", "feature.capacity.Peaks", "feature.capacity.LoadSampler", "config.Workload")) {
+        for (String name : List.of(
+                "feature.capacity.DemandMessage",
+                "feature.capacity.Peaks",
+                "feature.capacity.LoadSampler",
+                "config.Workload")) {
             var unused = Class.forName("io.millrace.proxy." + name).getNestMembers();
         }
     }

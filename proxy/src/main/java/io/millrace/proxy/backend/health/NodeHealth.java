@@ -1,7 +1,5 @@
 package io.millrace.proxy.backend.health;
 
-import io.millrace.proxy.config.FileRef;
-import java.util.function.BiConsumer;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.alarm.AlarmCounts;
 import io.millrace.healthcheck.alarm.Alarms;
@@ -23,6 +21,7 @@ import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.FileRef;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -40,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -37,7 +36,8 @@ public final class Witnesses {
     }
 
     /** The probes, mixed so that the first few find a zone or a machine that has survived. */
-    public static List<Check> of(Config config, Collection<Pool> pools, Map<String, List<Check>> further, Predicate<InetAddress> isLocal) {
+    public static List<Check> of(
+            Config config, Collection<Pool> pools, Map<String, List<Check>> further, Predicate<InetAddress> isLocal) {
         Set<String> udpPools = config.udpPools();
         Witnesses all = new Witnesses(isLocal);
         pools.forEach(pool -> all.add(pool, udpPools.contains(pool.name())));

@@ -73,8 +73,8 @@ public final class AdminServer implements AutoCloseable {
 
     public AdminServer(Crew crew, List<Route> routes, Access access) {
         this.crew = crew;
-        this.routes = new Routes(Stream.concat(routes.stream(), Console.routes().stream())
-                .toList());
+        this.routes = new Routes(
+                Stream.concat(routes.stream(), Console.routes().stream()).toList());
         this.accessOrNull = access;
     }
 

@@ -17,9 +17,10 @@ import java.util.regex.Pattern;
 public final class Console {
 
     /** What a browser lets the page do: load these files, ask this node, and never take a text for markup or a script. */
-    public static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' " + PageStyle.STYLE_SOURCE
-            + "; font-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
-            + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+    public static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self' " + PageStyle.STYLE_SOURCE
+                    + "; font-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+                    + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]+\\.([a-z0-9]+)");
 

@@ -1,14 +1,13 @@
 package io.millrace.proxy.control.admin;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.Objects;
-import java.util.List;
-import java.util.Base64;
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
-import java.nio.charset.StandardCharsets;
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
 /** The style sheet of the self-contained pages that the console opens, such as reports. They inherit its policy. */
 @NullMarked

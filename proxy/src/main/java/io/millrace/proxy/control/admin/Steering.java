@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.admin;
 
-import io.millrace.proxy.control.decision.NodeDecisions;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride;
@@ -9,6 +8,7 @@ import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.config.Durations;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.Delivery;
+import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.net.loop.WallClock;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;

@@ -2,7 +2,6 @@ package io.millrace.proxy.control.client;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.control.admin.Problem;
-import io.millrace.proxy.control.report.StatusReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

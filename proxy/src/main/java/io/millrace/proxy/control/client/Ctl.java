@@ -1,22 +1,22 @@
 package io.millrace.proxy.control.client;
 
+import io.millrace.proxy.control.client.AdminClient.Answer;
 import io.millrace.proxy.control.report.ChangeReport;
+import java.io.PrintWriter;
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.function.Function;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.millrace.proxy.control.client.AdminClient.Answer;
-import java.io.PrintWriter;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Option;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 
 /** What all commands under {@code millrace ctl} share: the node, {@code --json}, and how a response is printed. */
 @NullMarked

@@ -46,6 +46,8 @@ public final class DeliveryLines {
     }
 
     public static List<Line> warnings(List<String> warnings) {
-        return warnings.stream().map(warning -> new Line(Tone.WARN, "warning: " + warning)).toList();
+        return warnings.stream()
+                .map(warning -> new Line(Tone.WARN, "warning: " + warning))
+                .toList();
     }
 }

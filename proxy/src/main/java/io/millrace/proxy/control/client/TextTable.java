@@ -48,6 +48,7 @@ public final class TextTable {
     }
 
     private boolean isNumeric(int column) {
-        return rows.stream().allMatch(row -> NUMBER.matcher(row.cells().get(column)).matches());
+        return rows.stream()
+                .allMatch(row -> NUMBER.matcher(row.cells().get(column)).matches());
     }
 }

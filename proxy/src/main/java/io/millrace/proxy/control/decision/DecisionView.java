@@ -57,8 +57,7 @@ public final class DecisionView {
                 .toList();
     }
 
-    public @Nullable
-    Decision active(RecordKey key) {
+    public @Nullable Decision active(RecordKey key) {
         Decision decision = latest.get(key);
         return decision != null && decision.record().activeAt(wallMillis) ? decision : null;
     }
@@ -77,15 +76,13 @@ public final class DecisionView {
     }
 
     /** The latest record of a key, which may be a tombstone or expired. */
-    public @Nullable
-    Decision lastChange(RecordKey key) {
+    public @Nullable Decision lastChange(RecordKey key) {
         SharedRecord own = ofNode.get(key);
         return own != null && version(key) < own.version() ? new Decision(own, OverrideScope.NODE) : latest.get(key);
     }
 
     /** Who made the latest change to a key; null if that change has expired since. */
-    public @Nullable
-    Origin changedBy(RecordKey key) {
+    public @Nullable Origin changedBy(RecordKey key) {
         Decision last = lastChange(key);
         if (last == null) {
             return new Origin("cluster", "a peer", "it no longer has this record", Instant.ofEpochMilli(wallMillis));

@@ -1,13 +1,10 @@
 package io.millrace.proxy.control.decision;
 
-import io.micrometer.core.instrument.Tags;
-import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.net.loop.Clocks;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;

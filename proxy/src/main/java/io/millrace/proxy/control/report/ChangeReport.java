@@ -1,8 +1,8 @@
 package io.millrace.proxy.control.report;
 
-import org.jspecify.annotations.Nullable;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The members that the response to a change has in addition to its own report. */
 @NullMarked

@@ -25,7 +25,8 @@ public final class Columns {
             for (int column = 0; column < row.size(); column++) {
                 String cell = row.get(column);
                 String padding = " ".repeat(widths[column] - cell.length());
-                line.append(alignRight.test(column) ? padding + cell : cell + padding).append("  ");
+                line.append(alignRight.test(column) ? padding + cell : cell + padding)
+                        .append("  ");
             }
             lines.add(line.toString().stripTrailing());
         }

@@ -1,13 +1,13 @@
 package io.millrace.proxy.control.report;
 
-import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.AdminState;
-import io.millrace.healthcheck.tier.Mode;
-import java.util.Objects;
 import io.millrace.healthcheck.Ejection;
-import org.jspecify.annotations.Nullable;
+import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.tier.Mode;
 import io.millrace.proxy.control.report.PoolReport.TierReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How an endpoint or a pool is, in a few words.

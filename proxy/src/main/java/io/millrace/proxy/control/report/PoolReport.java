@@ -46,7 +46,8 @@ public record PoolReport(
 
     /** How many endpoints take new traffic, of how many. */
     public String availability() {
-        return zones.stream().mapToInt(ZoneReport::available).sum() + " of " + endpoints().size();
+        return zones.stream().mapToInt(ZoneReport::available).sum() + " of "
+                + endpoints().size();
     }
 
     /** Zones of one failover priority. */

@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.report;
 
-import io.millrace.proxy.feature.capacity.CapacitySummary;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.control.report;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 /** Something that an operator has to know now. */
 @NullMarked

@@ -58,7 +58,9 @@ public final class Words {
 
     /** A constant as the API writes it. Null stands for a constant that only a newer release has. */
     public static String word(@Nullable Enum<?> constant) {
-        return constant == null ? "unknown" : constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return constant == null
+                ? "unknown"
+                : constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** The end of a sentence about an override. */

@@ -1,16 +1,15 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Ctl;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Line;
-import io.millrace.proxy.control.client.Ctl;
-import org.jspecify.annotations.NullMarked;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Parameters;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
 
 /** {@code millrace ctl capacity}. */
 @Command(name = "capacity", description = "Show whether the rest would carry the peak demand after any one loss.")
@@ -27,9 +26,11 @@ final class CapacityCommand extends Ctl.Subcommand implements Callable<Integer> 
     public Integer call() throws CommandFailure {
         AdminClient client = ctl().client();
         ctl().show(
-                reset ? client.post("/capacity/reset", Ctl.because(reason)) : client.get("/capacity"),
-                CapacityCheck.class,
-                check -> CapacityText.lines(check).stream().map(Line::plain).toList());
+                        reset ? client.post("/capacity/reset", Ctl.because(reason)) : client.get("/capacity"),
+                        CapacityCheck.class,
+                        check -> CapacityText.lines(check).stream()
+                                .map(Line::plain)
+                                .toList());
         return ExitCode.FINE;
     }
 }

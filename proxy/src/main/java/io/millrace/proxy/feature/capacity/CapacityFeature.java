@@ -1,19 +1,19 @@
 package io.millrace.proxy.feature.capacity;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.StatusMember;
-import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.config.CrossChecks;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.ConfigSpec;
-import io.millrace.proxy.control.NodeContext;
-import java.util.List;
 import io.millrace.proxy.control.Feature;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.report.ProblemReport;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Peak demand, and whether the rest would carry it after any one loss. */
 @NullMarked

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.control.NodeContext;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.Json;
@@ -64,7 +64,8 @@ final class CapacityRoutes {
                                 "/capacity",
                                 "Show whether the rest would carry the peak demand after any one loss",
                                 CapacityCheck.class,
-                                call -> Answer.json(node.part(NodeCapacity.class).check()))
+                                call -> Answer.json(
+                                        node.part(NodeCapacity.class).check()))
                         .thatWaits(),
                 Route.post(
                                 "/capacity/reset",

@@ -29,6 +29,7 @@ final class CapacitySpec {
             "capacity", CAPACITY, "none", "The load that this endpoint can carry. It is checked, not enforced");
     static final Key<Workload> OF_ZONE = Key.optional(
             "capacity", CAPACITY, "the sum of its endpoints", "The load of this pool that the whole zone can carry");
+
     private CapacitySpec() {}
 
     static CapacityConfig build(Values root) {

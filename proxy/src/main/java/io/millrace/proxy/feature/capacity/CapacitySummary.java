@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.control.report.ProblemReport;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.feature.gtm.NodeGtm;
-import io.millrace.proxy.control.NodeContext;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.gtm.ActiveGtm;
+import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.sessionsync.shared.NodeReports;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.control.report.Columns;
 import io.millrace.proxy.control.report.Percent;
-import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.AnswerShare;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.PolicyShift;

@@ -1,9 +1,5 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.proxy.feature.drill.DrillReportRoutes.ReportList;
-import io.millrace.proxy.feature.drill.DrillRoutes.CurrentDrill;
-import io.millrace.proxy.feature.drill.DrillRoutes.DrillChange;
-import io.millrace.proxy.feature.drill.DrillRoutes.DrillPreview;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.AdminClient.Answer;
@@ -14,6 +10,10 @@ import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.OsSignal;
 import io.millrace.proxy.control.client.Screen;
+import io.millrace.proxy.feature.drill.DrillReportRoutes.ReportList;
+import io.millrace.proxy.feature.drill.DrillRoutes.CurrentDrill;
+import io.millrace.proxy.feature.drill.DrillRoutes.DrillChange;
+import io.millrace.proxy.feature.drill.DrillRoutes.DrillPreview;
 import io.millrace.proxy.feature.drill.report.DrillReport;
 import java.io.IOException;
 import java.io.PrintWriter;

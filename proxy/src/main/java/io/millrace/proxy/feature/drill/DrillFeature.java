@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.drill;
 
-import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.report.ProblemReport;
 import java.util.List;
-import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.Feature;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.admin.Route;
 import java.util.stream.Stream;
-import io.millrace.proxy.control.FeaturePart;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Disaster-recovery drills: planned failures that end by themselves, with a report. */
 @NullMarked
@@ -22,7 +22,8 @@ public final class DrillFeature implements Feature {
 
     @Override
     public List<Route> routes(NodeContext node) {
-        return Stream.concat(new DrillRoutes(node).routes().stream(), new DrillReportRoutes(node).routes().stream()).toList();
+        return Stream.concat(new DrillRoutes(node).routes().stream(), new DrillReportRoutes(node).routes().stream())
+                .toList();
     }
 
     @Override

@@ -32,7 +32,8 @@ final class DrillLines {
         lines.addAll(DeliveryLines.warnings(preview.warnings()));
         if (!preview.refusals().isEmpty()) {
             // Releases that cannot fail a node send neither member.
-            String force = preview.forceable() || preview.nodes().isEmpty() ? " without --force." : ", also with --force.";
+            String force =
+                    preview.forceable() || preview.nodes().isEmpty() ? " without --force." : ", also with --force.";
             lines.add(new Line(Tone.BAD, "`millrace drill run` would refuse this plan" + force));
         }
         return lines;
@@ -54,7 +55,8 @@ final class DrillLines {
     }
 
     static List<Line> delivery(DrillChange response) {
-        return DeliveryLines.of(response.delivery(), "it runs an older version without drills, and keeps its traffic as it is");
+        return DeliveryLines.of(
+                response.delivery(), "it runs an older version without drills, and keeps its traffic as it is");
     }
 
     static Line progress(DrillStatus drill) {
@@ -71,8 +73,8 @@ final class DrillLines {
                     case "expired" -> " ended after " + time(drill.elapsedSeconds()) + ": ";
                     case "stopped" -> " was stopped after " + time(drill.elapsedSeconds()) + " ";
                     default ->
-                        " was aborted after " + time(drill.elapsedSeconds()) + " by node "
-                                + end.node() + " (" + reason + "): ";
+                        " was aborted after " + time(drill.elapsedSeconds()) + " by node " + end.node() + " (" + reason
+                                + "): ";
                 }
                 + end.detail();
         return new Line(reason.equals("expired") || reason.equals("stopped") ? Tone.PLAIN : Tone.BAD, text);

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.proxy.feature.links.LinksFeature;
-import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.Key;
@@ -13,6 +11,8 @@ import io.millrace.proxy.config.Refused;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.feature.capacity.DrillTarget;
+import io.millrace.proxy.feature.gtm.GtmConfig;
+import io.millrace.proxy.feature.links.LinksFeature;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;

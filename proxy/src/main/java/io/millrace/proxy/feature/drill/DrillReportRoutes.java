@@ -83,7 +83,9 @@ public final class DrillReportRoutes {
 
     private Answer list() {
         return Answer.json(new ReportList(
-                node.part(NodeDrillReports.class).reports().recent().stream().map(ReportEntry::of).toList(),
+                node.part(NodeDrillReports.class).reports().recent().stream()
+                        .map(ReportEntry::of)
+                        .toList(),
                 node.part(NodeDrillReports.class).reports().problems()));
     }
 

@@ -145,7 +145,8 @@ public final class DrillRoutes {
 
     private DrillPlan read(@Nullable String text, @Nullable String file) throws Problem {
         if (!node.serving()) {
-            throw new Problem(HttpResponseStatus.CONFLICT, "the node is " + (node.stopping() ? "stopping" : "starting"));
+            throw new Problem(
+                    HttpResponseStatus.CONFLICT, "the node is " + (node.stopping() ? "stopping" : "starting"));
         }
         if (text == null || (file != null && file.length() > MAX_FILE_NAME)) {
             throw new Problem(

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.proxy.control.report.ProblemReport;
-import io.millrace.proxy.control.report.Words;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.report.DrillProgress;
 import io.millrace.proxy.net.loop.WallClock;
 import java.time.Duration;

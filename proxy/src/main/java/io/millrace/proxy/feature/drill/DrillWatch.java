@@ -86,8 +86,7 @@ final class DrillWatch {
                 client.post("/drills/stop", Map.of("reason", "the command was interrupted"));
             } else if (NanoClock.now() - nextLineNanos >= 0) {
                 print(DrillLines.progress(running));
-                boolean slow =
-                        !Screen.isTerminal() && running.elapsedSeconds() >= 60;
+                boolean slow = !Screen.isTerminal() && running.elapsedSeconds() >= 60;
                 nextLineNanos += PROGRESS_NANOS * (slow ? SLOW_PROGRESS_FACTOR : 1);
                 nextLineNanos += Math.max(0, NanoClock.now() - nextLineNanos);
             }

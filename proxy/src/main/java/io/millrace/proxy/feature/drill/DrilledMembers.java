@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.drill;
 
 import io.millrace.healthcheck.pool.MemberPlan;
-import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.ZoneConfig;

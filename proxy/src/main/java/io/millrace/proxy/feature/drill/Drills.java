@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.gtm.manager.AddressPoolDrill;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.decision.Decision;
@@ -329,7 +329,8 @@ public final class Drills {
         DrillPlan plan = drill.plan();
         members.follow(plan);
         boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
-        health.setDrill(new InjectedFailure(plan.name(), byProbes, !drill.hold(), drill.forced(), members::contains, onRealFailure(drill)));
+        health.setDrill(new InjectedFailure(
+                plan.name(), byProbes, !drill.hold(), drill.forced(), members::contains, onRealFailure(drill)));
         links.start(plan, onRealFailure(drill));
         injectIntoDns(drill);
         awaitsPeers = resumed;

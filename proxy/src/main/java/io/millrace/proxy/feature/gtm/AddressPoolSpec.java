@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.config.WorkloadType;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.PoolAddress;
 import io.millrace.healthcheck.probe.Probe;
@@ -26,6 +25,7 @@ import io.millrace.proxy.config.ShortForm;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.config.Variables;
 import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.WorkloadType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -75,8 +75,8 @@ final class AddressPoolSpec {
             "Check of each address. The port is 80 for http and 443 for https and tls; tcp, udp and grpc need one."
                     + " The server-name defaults to host");
 
-    private static final Key<Workload> CAPACITY =
-            Key.optional("capacity", new WorkloadType(false), "none", "The load that the site behind these addresses can carry");
+    private static final Key<Workload> CAPACITY = Key.optional(
+            "capacity", new WorkloadType(false), "none", "The load that the site behind these addresses can carry");
     private static final Key<Workload> DEMAND = Key.optional(
             "demand",
             new WorkloadType(true),

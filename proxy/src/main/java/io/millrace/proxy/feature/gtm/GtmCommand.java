@@ -10,14 +10,12 @@ import io.millrace.proxy.feature.gtm.GtmReporter.GtmServices;
 import io.millrace.proxy.feature.gtm.GtmRoutes.GtmOverrides;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code millrace ctl gtm}: shows and controls the traffic manager. */
 @NullMarked
@@ -91,9 +89,15 @@ final class GtmCommand extends Ctl.Subcommand {
             throws CommandFailure {
         AdminClient client = ctl().client();
         if (service == null) {
-            ctl().show(client.get("/gtm/services" + page.query()), GtmServices.class, list -> GtmTables.services(list, page.offset));
+            ctl().show(
+                            client.get("/gtm/services" + page.query()),
+                            GtmServices.class,
+                            list -> GtmTables.services(list, page.offset));
         } else {
-            ctl().show(client.get(AdminClient.path("gtm", "services", service)), GtmServiceReport.class, GtmTables::service);
+            ctl().show(
+                            client.get(AdminClient.path("gtm", "services", service)),
+                            GtmServiceReport.class,
+                            GtmTables::service);
         }
     }
 
@@ -105,7 +109,10 @@ final class GtmCommand extends Ctl.Subcommand {
             throws CommandFailure {
         AdminClient client = ctl().client();
         if (pool == null) {
-            ctl().show(client.get("/gtm/pools" + page.query()), AddressPools.class, list -> GtmTables.pools(list, page.offset));
+            ctl().show(
+                            client.get("/gtm/pools" + page.query()),
+                            AddressPools.class,
+                            list -> GtmTables.pools(list, page.offset));
         } else {
             ctl().show(client.get(AdminClient.path("gtm", "pools", pool)), AddressPoolReport.class, GtmTables::pool);
         }

@@ -1,17 +1,17 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.config.OwnNameServer;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.config.Config;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.TrafficConfig;
+import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.OwnNameServer;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code gtm} section.
@@ -28,7 +28,8 @@ public record GtmConfig(
         TrafficConfig traffic,
         List<FileRef> geoFiles,
         Map<String, FileRef> caFiles,
-        DownQuorum downQuorum) implements OwnNameServer {
+        DownQuorum downQuorum)
+        implements OwnNameServer {
 
     public GtmConfig {
         binds = List.copyOf(binds);

@@ -1,23 +1,23 @@
 package io.millrace.proxy.feature.gtm;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.millrace.healthcheck.schedule.Check;
-import io.millrace.proxy.config.Config;
-import java.util.function.Consumer;
-import io.millrace.proxy.control.RecoveryPart;
-import java.net.InetAddress;
-import io.millrace.proxy.control.decision.NodeDecisions;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.gtm.model.AddressPool;
-import java.util.LinkedHashMap;
-import io.millrace.proxy.backend.health.NodeHealth;
-import java.util.List;
-import io.millrace.gtm.model.PoolAddress;
 import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.gtm.model.AddressPool;
+import io.millrace.gtm.model.PoolAddress;
+import io.millrace.healthcheck.schedule.Check;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.RecoveryPart;
 import io.millrace.proxy.control.decision.NodeCondition;
+import io.millrace.proxy.control.decision.NodeDecisions;
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The traffic manager's votes, overrides and failback holds. They outlive a manager that a reload removes. */
 @NullMarked
@@ -72,7 +72,12 @@ public final class GtmDecisions implements RecoveryPart {
     public Map<String, List<Check>> checks(Config config) {
         Map<String, List<Check>> checks = new LinkedHashMap<>();
         for (AddressPool pool : GtmConfig.addressPools(config)) {
-            checks.put(pool.name(), pool.addresses().stream().map(PoolAddress::check).filter(Objects::nonNull).toList());
+            checks.put(
+                    pool.name(),
+                    pool.addresses().stream()
+                            .map(PoolAddress::check)
+                            .filter(Objects::nonNull)
+                            .toList());
         }
         return checks;
     }

@@ -1,24 +1,24 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.control.client.Line;
-import io.millrace.proxy.control.StatusMember;
-import io.millrace.proxy.control.report.ProblemReport;
-import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Located;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.ConfigSpec;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.config.Config;
-import io.millrace.proxy.control.admin.Route;
-import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Feature;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.net.tls.Loading;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;
-import io.millrace.proxy.control.FeaturePart;
-import java.net.InetSocketAddress;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The global traffic manager: DNS failover between regions. */
 @NullMarked
@@ -58,7 +58,9 @@ public final class GtmFeature implements Feature {
         GtmConfig gtm = GtmConfig.of(config);
         return gtm == null
                 ? List.of()
-                : List.of("DNS services " + gtm.traffic().services().size(), "address pools " + gtm.traffic().pools().size());
+                : List.of(
+                        "DNS services " + gtm.traffic().services().size(),
+                        "address pools " + gtm.traffic().pools().size());
     }
 
     @Override
@@ -68,7 +70,8 @@ public final class GtmFeature implements Feature {
 
     @Override
     public List<Route> routes(NodeContext node) {
-        return Stream.concat(new GtmRoutes(node).routes().stream(), new GtmOverrideRoutes(node).routes().stream()).toList();
+        return Stream.concat(new GtmRoutes(node).routes().stream(), new GtmOverrideRoutes(node).routes().stream())
+                .toList();
     }
 
     @Override

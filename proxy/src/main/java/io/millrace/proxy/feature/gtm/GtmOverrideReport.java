@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.control.report.Words;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.gtm.model.OverrideTarget;
 import io.millrace.gtm.model.TrafficOverride;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.Decision;
+import io.millrace.proxy.control.report.Words;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,9 @@ public record GtmOverrideReport(
 
     /** The setting, who made it and why. */
     public String describe() {
-        return (service != null ? "pinned to " : "forced ") + Words.word(state) + Words.whoAndWhy(until, by, reason)
+        return (service != null ? "pinned to " : "forced ")
+                + Words.word(state)
+                + Words.whoAndWhy(until, by, reason)
                 + Words.where(scope, node);
     }
 }

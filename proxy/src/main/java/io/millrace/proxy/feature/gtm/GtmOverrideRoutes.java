@@ -1,8 +1,5 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.control.NodeContext;
-import java.util.function.Function;
-import io.millrace.proxy.control.OverrideReview;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.gtm.answer.AddressPoolStatus;
 import io.millrace.gtm.model.AccessPolicy;
@@ -11,6 +8,8 @@ import io.millrace.gtm.model.OverrideTarget;
 import io.millrace.gtm.model.TrafficOverride.Setting;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.OverrideReview;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.Problem;
@@ -18,11 +17,11 @@ import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Scoped;
 import io.millrace.proxy.control.admin.Steering;
 import io.millrace.proxy.control.decision.Delivery;
-import io.millrace.proxy.feature.capacity.OverloadWarnings;
 import io.millrace.proxy.feature.gtm.GtmReporter.AddressPools;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -222,6 +221,7 @@ final class GtmOverrideRoutes {
     }
 
     private GtmSteering steering(Scoped body) throws Problem {
-        return new GtmSteering(GtmRoutes.active(node).manager(), node.part(NodeGtm.class).decisions(), body.scope());
+        return new GtmSteering(
+                GtmRoutes.active(node).manager(), node.part(NodeGtm.class).decisions(), body.scope());
     }
 }

@@ -1,12 +1,11 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.control.report.ProblemReport;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** A summary of the traffic manager, whose size does not grow with the number of services. */
 @NullMarked

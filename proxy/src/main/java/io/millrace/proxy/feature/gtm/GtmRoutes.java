@@ -121,7 +121,8 @@ public final class GtmRoutes {
     private Answer overrides() throws Problem {
         return Answer.json(new GtmOverrides(lookup(node).status().overrides().stream()
                 .map(override -> GtmOverrideReport.of(
-                        override, node.part(NodeGtm.class).decisions().trafficOverrides().decision(override.target())))
+                        override,
+                        node.part(NodeGtm.class).decisions().trafficOverrides().decision(override.target())))
                 .toList()));
     }
 
@@ -137,7 +138,8 @@ public final class GtmRoutes {
         if (explanation == null) {
             throw new Problem(HttpResponseStatus.NOT_FOUND, name + " is not a service: " + whyNoService(gtm, name));
         }
-        return Answer.json(ExplainReport.of(name, explanation, node.part(NodeGtm.class).decisions().votes()));
+        return Answer.json(ExplainReport.of(
+                name, explanation, node.part(NodeGtm.class).decisions().votes()));
     }
 
     private static String whyNoService(ActiveGtm gtm, String name) {

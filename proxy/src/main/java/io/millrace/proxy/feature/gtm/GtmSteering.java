@@ -9,7 +9,6 @@ import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Scoped;
 import io.millrace.proxy.control.admin.Steering;
 import io.millrace.proxy.control.decision.Delivery;
-import io.millrace.proxy.control.decision.NodeDecisions;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.Instant;

@@ -38,8 +38,7 @@ final class GtmTables {
     }
 
     static List<Line> services(GtmServices page, int offset) {
-        return withPaging(
-                policyTable(page.services()), page.services().size(), page.total(), offset);
+        return withPaging(policyTable(page.services()), page.services().size(), page.total(), offset);
     }
 
     static List<Line> service(GtmServiceReport service) {
@@ -61,8 +60,7 @@ final class GtmTables {
                         first(policy.answers(), policy.answerCount()),
                         state(policy));
             }
-            int omitted = service.policyCount()
-                    - service.policies().size();
+            int omitted = service.policyCount() - service.policies().size();
             if (omitted > 0) {
                 table.add(Tone.PLAIN, name, "and " + omitted + " more", "", "", "", "");
             }
@@ -96,12 +94,9 @@ final class GtmTables {
         if (policy.override() != null) {
             return policy.override().describe();
         }
-        String left = policy.failbackInMillis() != null
-                ? " (" + Words.lasting(policy.failbackInMillis()) + " left)"
-                : "";
-        return policy.state() == PolicyStatus.Reason.NORMAL
-                ? state
-                : state + ": " + policy.cause() + left;
+        String left =
+                policy.failbackInMillis() != null ? " (" + Words.lasting(policy.failbackInMillis()) + " left)" : "";
+        return policy.state() == PolicyStatus.Reason.NORMAL ? state : state + ": " + policy.cause() + left;
     }
 
     static List<Line> pools(AddressPools page, int offset) {
@@ -117,8 +112,8 @@ final class GtmTables {
         for (AddressPoolReport pool : pools) {
             String name = pool.name();
             int count = pool.addressCount();
-            String poolState = (pool.available() ? "available (" : "unavailable (")
-                    + pool.availableAddresses() + " of " + count + ")";
+            String poolState = (pool.available() ? "available (" : "unavailable (") + pool.availableAddresses() + " of "
+                    + count + ")";
             for (AddressReport address : pool.addresses()) {
                 Condition condition = condition(address);
                 table.add(
@@ -163,11 +158,7 @@ final class GtmTables {
     static List<Line> overrides(GtmOverrides list) {
         TextTable table = new TextTable("TARGET", "SINCE", "OVERRIDE");
         for (GtmOverrideReport override : list.overrides()) {
-            table.add(
-                    Tone.HAND,
-                    override.target(),
-                    Words.instant(override.at()),
-                    override.describe());
+            table.add(Tone.HAND, override.target(), Words.instant(override.at()), override.describe());
         }
         return table.lines();
     }
@@ -178,8 +169,7 @@ final class GtmTables {
         String type = explained.type();
         List<Line> lines = new ArrayList<>();
         for (String answer : explained.answers()) {
-            lines.add(Line.plain(
-                    name + "  " + explained.ttlSeconds() + "  " + type + "  " + answer));
+            lines.add(Line.plain(name + "  " + explained.ttlSeconds() + "  " + type + "  " + answer));
         }
         if (lines.isEmpty()) {
             lines.add(Line.plain(name + " has no " + type + " record (NODATA)"));
@@ -189,8 +179,7 @@ final class GtmTables {
         if (explained.candidates().size() > explained.answers().size()) {
             lines.add(Line.plain("- answers are drawn from " + Words.list(explained.candidates())));
         }
-        lines.add(Line.plain("- the EDNS Client Subnet scope is /"
-                + explained.scopeBits()));
+        lines.add(Line.plain("- the EDNS Client Subnet scope is /" + explained.scopeBits()));
         if (!explained.votes().isEmpty()) {
             lines.add(Line.plain(""));
             lines.addAll(votes(explained.votes()));
@@ -203,8 +192,7 @@ final class GtmTables {
         for (VoteReport address : addresses) {
             List<String> votes = new ArrayList<>();
             for (VoteReport.NodeVote vote : address.nodes()) {
-                votes.add(
-                        vote.node() + ": " + Words.word(vote.health()));
+                votes.add(vote.node() + ": " + Words.word(vote.health()));
             }
             table.add(
                     address.verdict() == Health.DOWN ? Tone.BAD : Tone.PLAIN,

@@ -1,38 +1,33 @@
 package io.millrace.proxy.feature.gtm;
 
-import java.util.LinkedHashMap;
-import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.control.Registration;
-import java.util.Map;
-import io.millrace.proxy.config.VirtualAddresses;
-import java.util.function.Consumer;
-import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.RecoveryPart;
-import java.util.Set;
-import io.millrace.proxy.net.tls.FromFiles;
-import java.util.List;
-import java.util.stream.Stream;
-import io.millrace.proxy.control.FeaturePart;
-import io.millrace.proxy.control.ConfigChangeException;
-import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.server.DnsServer;
 import io.millrace.gtm.server.DnsSettings;
-import io.millrace.gtm.server.QueryLog;
 import io.millrace.gtm.zone.Zones;
 import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.control.NodePart;
-import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.RecoveryPart;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.tls.FromFiles;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,14 +73,16 @@ public final class NodeGtm implements FeaturePart {
         return config == null
                 ? List.of()
                 : config.caFiles().entrySet().stream()
-                        .map(pool -> health.trusted(new FromFiles.Owner("health check of address pool", pool.getKey()), pool.getValue()))
+                        .map(pool -> health.trusted(
+                                new FromFiles.Owner("health check of address pool", pool.getKey()), pool.getValue()))
                         .toList();
     }
 
     @Override
     public List<AccessLogConfig> logs(Config next) {
         GtmConfig config = GtmConfig.of(next);
-        return Stream.ofNullable(config == null ? null : config.server().queryLog()).toList();
+        return Stream.ofNullable(config == null ? null : config.server().queryLog())
+                .toList();
     }
 
     @Override

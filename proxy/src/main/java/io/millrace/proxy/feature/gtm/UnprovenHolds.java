@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.sessionsync.key.Mix;
 import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.manager.TrafficStatus;
@@ -12,6 +11,7 @@ import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeCondition.PolicyHold;
 import io.millrace.proxy.control.decision.NodeConditions;
+import io.millrace.sessionsync.key.Mix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -198,8 +198,7 @@ final class UnprovenHolds {
         status.holds().stream()
                 .limit(NodeCondition.MAX_ITEMS)
                 .forEach(id -> holds.put(
-                        id(id),
-                        new PolicyHold(!ownOverrides && !unproven.containsKey(id), status.failbackIn(id))));
+                        id(id), new PolicyHold(!ownOverrides && !unproven.containsKey(id), status.failbackIn(id))));
         return holds;
     }
 

@@ -1,17 +1,17 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.net.loop.NanoClock;
-import org.slf4j.LoggerFactory;
-import java.net.NetworkInterface;
-import io.millrace.proxy.control.NodeContext;
-import java.time.Duration;
-import io.millrace.proxy.control.Handover;
-import java.net.SocketException;
-import org.jspecify.annotations.NullMarked;
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.Handover;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the virtual addresses up before a node stops.
@@ -50,7 +50,9 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
 
     @Override
     public Duration longest() {
-        return ha().vrrp() == null && ha().bgp() == null ? Duration.ZERO : RELEASE_TIMEOUT.plus(WITHDRAWAL).plus(LAST_GRACE);
+        return ha().vrrp() == null && ha().bgp() == null
+                ? Duration.ZERO
+                : RELEASE_TIMEOUT.plus(WITHDRAWAL).plus(LAST_GRACE);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.traffic.log.ProcessLog;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.OsSignal;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;

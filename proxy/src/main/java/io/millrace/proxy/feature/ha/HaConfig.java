@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.ha;
 
-import java.util.Objects;
-import io.millrace.proxy.config.VirtualAddresses;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.VirtualAddresses;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

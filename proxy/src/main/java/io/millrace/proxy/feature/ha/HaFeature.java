@@ -3,11 +3,11 @@ package io.millrace.proxy.feature.ha;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Values;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import java.util.List;
-import io.millrace.proxy.control.Feature;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.FeaturePart;
 
 /** Virtual addresses that Keepalived or BIRD moves between nodes. */
 @NullMarked

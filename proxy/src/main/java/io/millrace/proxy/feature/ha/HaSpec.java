@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.config.PoolSpec;
-import io.millrace.proxy.config.MachineTypes;
 import io.millrace.proxy.config.AdminSpec;
 import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.config.CrossChecks;
@@ -9,6 +7,8 @@ import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.ListType;
 import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.MachineTypes;
+import io.millrace.proxy.config.PoolSpec;
 import io.millrace.proxy.config.Quantities;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Refused;
@@ -48,16 +48,18 @@ final class HaSpec {
             "addresses",
             ListType.of(
                     "addresses",
-                    Scalars.text(VIRTUAL_EXPECTED, MachineTypes.MAX_ADDRESS_LENGTH, MachineTypes.IP_FORM + "(?:/[0-9]{1,3})?", HaSpec::virtual)
+                    Scalars.text(
+                                    VIRTUAL_EXPECTED,
+                                    MachineTypes.MAX_ADDRESS_LENGTH,
+                                    MachineTypes.IP_FORM + "(?:/[0-9]{1,3})?",
+                                    HaSpec::virtual)
                             .expanding(Variables.Scope.ANYWHERE),
                     1,
                     MAX_ITEMS),
             "Virtual IP addresses. Listeners can bind them while another node holds them");
 
-    static final Key<String> INTERFACE = Key.required(
-            "interface",
-            MachineTypes.INTERFACE,
-            "Network interface that carries VRRP and the addresses");
+    static final Key<String> INTERFACE =
+            Key.required("interface", MachineTypes.INTERFACE, "Network interface that carries VRRP and the addresses");
     private static final Key<Integer> VRRP_ROUTER_ID = Key.required(
             "router-id", Scalars.whole(1, 255), "Virtual router ID: the same on all nodes, and unique on the network");
     private static final Key<Integer> PRIORITY = Key.withDefault(
@@ -114,7 +116,10 @@ final class HaSpec {
             "Give the addresses up while one of these pools has no endpoint here and has one at a peer; [] for never");
 
     static final Key<Values> HA = Key.optional(
-            "ha", new Section(List.of(ADDRESSES, TRACK, VRRP, BGP)), "none", "Virtual addresses that Keepalived or BIRD moves between nodes");
+            "ha",
+            new Section(List.of(ADDRESSES, TRACK, VRRP, BGP)),
+            "none",
+            "Virtual addresses that Keepalived or BIRD moves between nodes");
 
     private HaSpec() {}
 
@@ -171,7 +176,8 @@ final class HaSpec {
         checkTrack(
                 CrossChecks.present(ha.items(TRACK)),
                 ConfigSpec.poolNames(root),
-CrossChecks.namesOf(CrossChecks.present(root.items(ConfigSpec.POOLS)), pool -> !pool.says(PoolSpec.HEALTH_CHECK)),
+                CrossChecks.namesOf(
+                        CrossChecks.present(root.items(ConfigSpec.POOLS)), pool -> !pool.says(PoolSpec.HEALTH_CHECK)),
                 root.says(ConfigSpec.CLUSTER),
                 reading);
         if (ha.of(VRRP) != null) {

@@ -223,7 +223,9 @@ public final class LinkHealth {
         long nowNanos = NanoClock.now();
         Map<String, Traffic> bytes = LinkRates.readBytes(links);
         rates.add(bytes, nowNanos);
-        portAlarm.sample(registry, EphemeralPorts.count(), nowNanos).forEach(change -> monitor.journal().record(change, nowNanos));
+        portAlarm
+                .sample(registry, EphemeralPorts.count(), nowNanos)
+                .forEach(change -> monitor.journal().record(change, nowNanos));
         warned.retainAll(bytes.keySet());
         for (LinkStatus status : status()) {
             String name = status.link().name();

@@ -9,12 +9,10 @@ import io.millrace.proxy.feature.links.LinkReport.LinkRole;
 import io.millrace.proxy.feature.links.LinkReport.LinkToZone;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Derives the problems of links from their reports. */
 @NullMarked

@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.control.NodeContext;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.link.LinkState;
 import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.Decision;
 import java.time.Instant;
 import java.util.Comparator;
@@ -122,9 +122,7 @@ public record LinkReport(
     public static List<LinkReport> of(NodeContext node) {
         NodeLinks links = node.part(NodeLinks.class);
         return links.health().status().stream()
-                .map(status -> of(
-                        status,
-                        links.drains().decision(status.link().name())))
+                .map(status -> of(status, links.drains().decision(status.link().name())))
                 .toList();
     }
 

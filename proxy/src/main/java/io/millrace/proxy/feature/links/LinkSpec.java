@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.config.MachineTypes;
 import io.millrace.proxy.config.BitRate;
 import io.millrace.proxy.config.ConfigSchema;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.LinkConfig;
 import io.millrace.proxy.config.ListType;
 import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.MachineTypes;
 import io.millrace.proxy.config.Quantities;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Refused;

@@ -6,11 +6,7 @@ import io.millrace.proxy.control.client.TextTable;
 import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.links.LinkRoutes.ChangedLink;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +20,8 @@ final class LinkTables {
         TextTable table =
                 new TextTable("LINK", "STATE", "ZONES", "CONNECTIONS", "SENT/S", "RECEIVED/S", "BANDWIDTH", "IF LOST");
         for (LinkReport link : links) {
-            long active = link.zones().stream().filter(LinkReport.LinkToZone::active).count();
+            long active =
+                    link.zones().stream().filter(LinkReport.LinkToZone::active).count();
             table.add(
                     tone(link),
                     link.name(),
@@ -34,9 +31,7 @@ final class LinkTables {
                     rate(link.sent()),
                     rate(link.received()),
                     rate(link.bandwidth()),
-                    link.loadIfLost() != null
-                            ? Math.round(100 * link.loadIfLost()) + " %"
-                            : "");
+                    link.loadIfLost() != null ? Math.round(100 * link.loadIfLost()) + " %" : "");
         }
         return table.lines();
     }

@@ -1,16 +1,13 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.control.client.ExitCode;
-import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Ctl;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.control.client.Drainable;
+import io.millrace.proxy.control.client.ExitCode;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
 /** {@code millrace ctl links}, and links as targets of {@code ctl drain}. */
@@ -31,7 +28,9 @@ final class LinksCommand extends Ctl.Subcommand implements Callable<Integer>, Dr
 
     @Override
     public List<String> names(AdminClient.Answer status) throws CommandFailure {
-        return status.as(LinkRoutes.LinkList.class).links().stream().map(LinkReport::name).toList();
+        return status.as(LinkRoutes.LinkList.class).links().stream()
+                .map(LinkReport::name)
+                .toList();
     }
 
     @Override

@@ -1,23 +1,23 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.control.client.Line;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.client.Drainable;
-import io.millrace.proxy.control.StatusMember;
-import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.LinkConfig;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.config.ViaSpec;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Config;
-import io.millrace.proxy.control.admin.Route;
-import io.millrace.proxy.config.LinkConfig;
-import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Feature;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.client.Drainable;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.net.tls.Loading;
 import java.util.List;
-import io.millrace.proxy.control.FeaturePart;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Redundant ways out of this machine, which zones select with {@code via}. */
 @NullMarked

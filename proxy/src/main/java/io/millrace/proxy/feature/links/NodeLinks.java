@@ -1,10 +1,5 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.control.Registration;
-import java.util.function.Consumer;
-import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.ConfigChangeException;
-import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -12,12 +7,16 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.config.ZoneConfig;
-import io.millrace.proxy.control.NodePart;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.Links;
 import io.millrace.proxy.net.loop.Worker;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;

@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.otlp;
 
+import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.Key;
-import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import java.util.List;
-import io.millrace.proxy.control.Feature;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.FeaturePart;
+import org.jspecify.annotations.Nullable;
 
 /** Tracing, and the export of metrics and spans to an OpenTelemetry collector. */
 @NullMarked

@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.proxy.control.Registration;
-import java.util.Map;
-import io.millrace.proxy.traffic.http.Tracing;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.TraceSource;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.Config;
-import java.util.function.Consumer;
-import io.millrace.proxy.control.FeaturePart;
 import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.traffic.http.Tracing;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Has a node's {@link Collectors} follow its configuration. */
 @NullMarked

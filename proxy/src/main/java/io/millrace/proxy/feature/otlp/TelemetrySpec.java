@@ -47,8 +47,13 @@ final class TelemetrySpec {
             "none",
             "Export sampled requests as spans to an OpenTelemetry collector");
 
-    static final Key<Values> METRICS = Key.section("metrics", new Section(List.of(METERS_TO)), "Metrics push, in addition to the admin API's /metrics");
-    static final Key<Values> TRACING = Key.optional("tracing", new Section(List.of(SAMPLE, SPANS_TO)), "none", "Distributed tracing (W3C traceparent), with requests as spans");
+    static final Key<Values> METRICS = Key.section(
+            "metrics", new Section(List.of(METERS_TO)), "Metrics push, in addition to the admin API's /metrics");
+    static final Key<Values> TRACING = Key.optional(
+            "tracing",
+            new Section(List.of(SAMPLE, SPANS_TO)),
+            "none",
+            "Distributed tracing (W3C traceparent), with requests as spans");
 
     private TelemetrySpec() {}
 

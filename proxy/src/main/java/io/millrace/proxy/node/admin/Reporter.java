@@ -1,10 +1,5 @@
 package io.millrace.proxy.node.admin;
 
-import io.millrace.proxy.control.report.RecentFailures;
-import io.millrace.proxy.control.FeaturePart;
-import java.util.LinkedHashMap;
-import io.millrace.proxy.control.StatusMember;
-import io.millrace.proxy.control.report.ProblemReport;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.millrace.healthcheck.Availability;
@@ -21,6 +16,8 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
@@ -39,7 +36,9 @@ import io.millrace.proxy.control.report.OverrideReport;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.PoolReport.TierReport;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ReadyReport;
+import io.millrace.proxy.control.report.RecentFailures;
 import io.millrace.proxy.control.report.ReloadReport;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StateReport;
@@ -58,6 +57,7 @@ import io.millrace.sessionsync.table.SessionTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -82,7 +82,8 @@ public final class Reporter {
     }
 
     /** The response to {@code GET /status}. */
-    record Status(@JsonUnwrapped StatusReport core, @JsonAnyGetter Map<String, Object> features) {}
+    record Status(
+            @JsonUnwrapped StatusReport core, @JsonAnyGetter Map<String, Object> features) {}
 
     Status status() {
         Map<String, Object> members = new LinkedHashMap<>();
@@ -242,7 +243,10 @@ public final class Reporter {
     }
 
     private static long sum(List<ZoneReport> zones, ToLongFunction<EndpointReport> counter) {
-        return zones.stream().flatMap(zone -> zone.endpoints().stream()).mapToLong(counter).sum();
+        return zones.stream()
+                .flatMap(zone -> zone.endpoints().stream())
+                .mapToLong(counter)
+                .sum();
     }
 
     private static List<TierReport> tiers(Pool pool, PoolStatus status) {

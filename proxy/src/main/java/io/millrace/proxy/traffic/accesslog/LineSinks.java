@@ -110,8 +110,7 @@ public final class LineSinks {
         return new Opened(Map.copyOf(logs), sinks);
     }
 
-    private void openShared(
-            AccessLogConfig log, String node, Map<Key, LineSink> sinks, List<ConfigProblem> problems) {
+    private void openShared(AccessLogConfig log, String node, Map<Key, LineSink> sinks, List<ConfigProblem> problems) {
         try {
             LineSink sink = sinks.computeIfAbsent(
                     Key.of(log),

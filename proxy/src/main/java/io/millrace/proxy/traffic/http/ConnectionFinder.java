@@ -297,8 +297,8 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             return;
         }
         greeting = Http2Upstream.over(socket, endpoint, http, pool(), 1, this);
-        call.arm(
-                Math.min(search.leftNanos(worker.nowNanos()), pool().timeouts().connect().toNanos()));
+        call.arm(Math.min(
+                search.leftNanos(worker.nowNanos()), pool().timeouts().connect().toNanos()));
     }
 
     @Override

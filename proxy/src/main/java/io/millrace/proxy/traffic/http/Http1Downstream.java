@@ -627,7 +627,8 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
                     counters.failures().get(Failure.HEAD_TIMEOUT).increment();
                     recordRefused(
                             Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
-                    stream.closeWithError(Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.phrase(), readsHeadRequest());
+                    stream.closeWithError(
+                            Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.phrase(), readsHeadRequest());
                 }
                 case IN_EXCHANGE -> stream.checkBodyClock();
                 case CLOSING -> {}

@@ -227,7 +227,8 @@ final class Http2Upstream extends SharedUpstream
     protected boolean roomy() {
         return opening == null
                 && !connection.finishing()
-                && connection.streamCount() < Math.min(maxStreams, connection.settings().peerMaxStreams())
+                && connection.streamCount()
+                        < Math.min(maxStreams, connection.settings().peerMaxStreams())
                 && !spared();
     }
 

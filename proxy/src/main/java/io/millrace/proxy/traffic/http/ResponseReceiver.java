@@ -178,7 +178,8 @@ final class ResponseReceiver {
 
     /** The response is complete. {@code reusable} says whether the backend keeps its connection. */
     void onResponseEnd(byte @Nullable [] trailers, int trailersLength, boolean reusable) {
-        if (trailers != null && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
+        if (trailers != null
+                && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
             call.passage.countError();
         }
         // A private connection enters no pool, so neither its PROXY header nor a refused upgrade can affect another

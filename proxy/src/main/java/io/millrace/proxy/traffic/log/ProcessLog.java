@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.log;
 
-import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
 import io.millrace.proxy.config.LogConfig;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

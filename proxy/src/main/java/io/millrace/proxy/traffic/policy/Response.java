@@ -113,7 +113,8 @@ public final class Response {
     public void transform(BodyTransform with) {
         transform = transform == null ? with : new TransformChain(transform, with);
         if (++transforms > MAX_TRANSFORMS) {
-            throw new IllegalStateException("body transforms: " + transforms + " (expected: <= " + MAX_TRANSFORMS + ")");
+            throw new IllegalStateException(
+                    "body transforms: " + transforms + " (expected: <= " + MAX_TRANSFORMS + ")");
         }
         removeHeader(CONTENT_LENGTH);
     }

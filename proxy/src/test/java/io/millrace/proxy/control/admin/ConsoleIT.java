@@ -122,7 +122,8 @@ public class ConsoleIT {
         one.refuse();
         two.refuse();
         browser.await("document.querySelector('.channel').textContent.match(/zone-b 100.*backup/)");
-        browser.await("document.querySelector('#now').textContent.match(/Pool shop: 100 % on backups; served by zone-b/)");
+        browser.await(
+                "document.querySelector('#now').textContent.match(/Pool shop: 100 % on backups; served by zone-b/)");
         browser.await("document.querySelector('#findings').textContent.includes('refused')");
         browser.await(
                 "[...document.querySelectorAll('.event')].some(e => e.textContent.match(/traffic leaves zone-a.*moved within/))");
@@ -254,7 +255,8 @@ public class ConsoleIT {
 
         browser.run("document.querySelector('#now').focus()");
         steer("Restore", one.address());
-        assertThat(browser.run("return document.querySelector('#findings').textContent").asText())
+        assertThat(browser.run("return document.querySelector('#findings').textContent")
+                        .asText())
                 .contains("Restore " + one.address());
         browser.press(Browser.ENTER);
         browser.await("document.querySelector('#findings').children.length === 0");

@@ -44,7 +44,10 @@ class CapacitySpecTest {
                 "{ requests: 5000/s, connections: 2k, bandwidth: 1Gbit } | 5000 requests/s, 2000 connections, 1Gbit"
             })
     void readsTheUsualSpellings(String text, String meaning) {
-        assertThat(((ConfigReader.Valid) read(text)).config().find(CapacityConfig.class).ofZone("web", "a"))
+        assertThat(((ConfigReader.Valid) read(text))
+                        .config()
+                        .find(CapacityConfig.class)
+                        .ofZone("web", "a"))
                 .hasToString(meaning);
     }
 

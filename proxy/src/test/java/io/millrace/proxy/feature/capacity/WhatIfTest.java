@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.gtm.answer.AddressHealth;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.gtm.answer.Catalog;
@@ -26,6 +25,7 @@ import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.Shortfall;
+import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.proxy.testing.TestNode;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -82,7 +82,8 @@ class WhatIfTest {
                     - { name: west, addresses: [ 198.51.100.1, 198.51.100.2 ] %s }
                   services: [ { name: www.gtm.example, policies: [ %s ] } ]
                 """.formatted(east, west, policies));
-        AnswerTable table = AnswerTable.of(new Catalog(config.find(GtmConfig.class).traffic()), GeoData.NONE, conditions);
+        AnswerTable table =
+                AnswerTable.of(new Catalog(config.find(GtmConfig.class).traffic()), GeoData.NONE, conditions);
         return new WhatIf(new Situation(
                 List.of(),
                 table,

@@ -144,7 +144,9 @@ final class DrillControlIT {
     private static void startWithClockOffset(AdminNode node, String duration, Duration offset) throws Exception {
         DrillPlan plan = DrillPlanReader.read("plan", "{ fail: [ { zone: a } ], duration: " + duration + " }", null);
         node.node()
-                .context().part(NodeDrillReports.class).drills()
+                .context()
+                .part(NodeDrillReports.class)
+                .drills()
                 .start(
                         plan,
                         false,
@@ -247,7 +249,13 @@ final class DrillControlIT {
     private static void failFirstNode(AdminNode through, boolean hold) throws Exception {
         Await.until(
                 "n1 can take over",
-                () -> through.node().context().part(NodeDrillReports.class).drills().nodes().refusals(List.of("n0")).isEmpty());
+                () -> through.node()
+                        .context()
+                        .part(NodeDrillReports.class)
+                        .drills()
+                        .nodes()
+                        .refusals(List.of("n0"))
+                        .isEmpty());
         String both = "{\"force\": true, \"plan\": \"fail: [ { node: n0 }, { node: n1 } ]\"}";
         assertThat(through.post("/drills/start", both).status()).isEqualTo(409);
         String plan = "\"plan\": \"{ name: lose-n0, fail: { node: n0 }, duration: 1h }\"";

@@ -26,7 +26,8 @@ class GtmManualTest {
         Config config = ConfigReaderTest.valid(file);
         assertThat(config.cluster().peers())
                 .as("the name servers vote as a cluster")
-                .hasSameSizeAs(config.find(GtmConfig.class).server().domains().get(0).nameServers());
+                .hasSameSizeAs(
+                        config.find(GtmConfig.class).server().domains().get(0).nameServers());
         assertThat(config.find(GtmConfig.class).traffic().pools())
                 .extracting(AddressPool::name)
                 .containsExactly("singapore", "hangzhou");

@@ -148,7 +148,8 @@ class GtmNodeIT {
             assertThat(events.get(2).causes().toString()).contains("192.0.2.1 is down", "503");
             Transition summary = events.get(expected - 1);
             assertThat(summary.causes().get(0).words()).startsWith("1101 more policies");
-            assertThat(GtmEvents.isOpen(summary, NodeGtm.active(node.node().context()).manager()))
+            assertThat(GtmEvents.isOpen(
+                            summary, NodeGtm.active(node.node().context()).manager()))
                     .isTrue();
 
             assertThat(node.meter("millrace.gtm.policies", "state", "failover")).isEqualTo(services + 1);

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node.admin;
 
-import io.millrace.proxy.control.StatusMember;
 import com.fasterxml.classmate.ResolvedType;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +14,7 @@ import com.github.victools.jsonschema.generator.SchemaGenerator;
 import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
 import com.github.victools.jsonschema.generator.SchemaVersion;
 import com.github.victools.jsonschema.module.jackson.JacksonModule;
+import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
@@ -102,13 +102,17 @@ final class ApiDocument {
         problem(components.putObject("responses").putObject("Problem").put("description", "Why nothing was done"));
         ObjectNode delivery = schemas.createSchemaReference(DeliveryReport.class);
         ObjectNode members = MAPPER.createObjectNode();
-        StatusMember.all().forEach(member -> members.set(member.name(), schemas.createSchemaReference(member.getType())));
+        StatusMember.all()
+                .forEach(member -> members.set(member.name(), schemas.createSchemaReference(member.getType())));
         ObjectNode definitions = schemas.collectDefinitions("components/schemas");
-        StatusMember.all().forEach(member -> members.withObjectProperty(member.name()).put("description", member.description()));
+        StatusMember.all()
+                .forEach(member -> members.withObjectProperty(member.name()).put("description", member.description()));
         ObjectNode status = definitions.withObjectProperty("StatusReport");
         members.setAll(status.withObjectProperty("properties"));
         ObjectNode sorted = status.putObject("properties");
-        members.propertyStream().sorted(Map.Entry.comparingByKey()).forEach(member -> sorted.set(member.getKey(), member.getValue()));
+        members.propertyStream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(member -> sorted.set(member.getKey(), member.getValue()));
         delivery.put("description", "Only in the response to a change");
         for (Route route : routes) {
             if (route.takes() != null

@@ -265,8 +265,8 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
                 Http2Settings.DEFAULT,
                 null,
                 null);
-        onLoop(() -> new Http1Downstream(this, new HttpWorker(worker), socket, new HttpCounters(), () -> settings)
-                .begin());
+        onLoop(() ->
+                new Http1Downstream(this, new HttpWorker(worker), socket, new HttpCounters(), () -> settings).begin());
     }
 
     private void arrive(byte[] bytes) {

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.control.report.Percent;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult;
 import io.millrace.proxy.feature.drill.report.DrillReport.RequestCounts;
 import io.millrace.proxy.feature.drill.report.DrillReport.ShiftTimes;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
 import io.millrace.proxy.feature.drill.DrillListener;

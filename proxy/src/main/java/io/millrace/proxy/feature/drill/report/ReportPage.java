@@ -5,14 +5,7 @@ import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.report.DrillReport.Chart;
 import io.millrace.proxy.feature.drill.report.ReportSections.Fact;
 import io.millrace.proxy.feature.drill.report.ReportSections.Table;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /** A report as one HTML page without scripts or external resources. All text in it is escaped. */

@@ -54,7 +54,8 @@ final class ForwardAuth implements RequestFilter {
 
     /** The filter for a route that is exempt: its clients must not pass off the headers as the service's. */
     static RequestFilter exempt(AuthConfig.Forward config) {
-        List<HeaderName> copied = config.copyHeaders().stream().map(HeaderName::of).toList();
+        List<HeaderName> copied =
+                config.copyHeaders().stream().map(HeaderName::of).toList();
         return request -> {
             copied.forEach(request::removeHeader);
             return Decision.CONTINUE;

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param fallback the request path of the file that stands in for a missing one; null for 404
  */
 @NullMarked
-record StaticConfig(
-        Path root, List<String> index, @Nullable String fallback) implements ActionConfig {
+record StaticConfig(Path root, List<String> index, @Nullable String fallback) implements ActionConfig {
 
     StaticConfig {
         index = List.copyOf(index);

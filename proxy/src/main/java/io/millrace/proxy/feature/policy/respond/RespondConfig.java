@@ -8,8 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The action {@code respond}: a fixed response. Its headers include Content-Type if it has a body. */
 @NullMarked
-record RespondConfig(int status, Map<String, ValueTemplate> headers, ValueTemplate body)
-        implements ActionConfig {
+record RespondConfig(int status, Map<String, ValueTemplate> headers, ValueTemplate body) implements ActionConfig {
 
     @Override
     public Protection protection() {

@@ -124,7 +124,10 @@ public final class RewriteSpec extends PolicyType<Values, RewriteConfig> {
         Spot spot = owner.located(KEY).spot();
         List<Key<?>> effective = new ArrayList<>(PolicySpec.actionKeys());
         List<Key<?>> given = effective.stream().filter(owner::says).toList();
-        PolicySpec.ACTIONS.stream().filter(action -> !action.usesPath()).map(PolicyKey::key).forEach(effective::remove);
+        PolicySpec.ACTIONS.stream()
+                .filter(action -> !action.usesPath())
+                .map(PolicyKey::key)
+                .forEach(effective::remove);
         if (given.size() == 1 && !effective.contains(given.get(0))) {
             String names = effective.stream().map(Key::name).collect(Collectors.joining(", "));
             reading.refuse(

@@ -52,9 +52,7 @@ final class RateLimitIT {
     }
 
     private String file(String trusted) {
-        return FILE.replace("TRUSTED", trusted)
-                .replace("APP", app.address())
-                .replace("BETA", beta.address());
+        return FILE.replace("TRUSTED", trusted).replace("APP", app.address()).replace("BETA", beta.address());
     }
 
     @AfterEach
