@@ -28,7 +28,7 @@ final class ConfigurationDocTest {
             return;
         }
         assertThat(table.lines())
-                .as("to regenerate the table, run this test with -Dmillrace.docs.update=true")
+                .as("to regenerate the table, run this test with -Dmillrace.docs.update")
                 .containsExactlyElementsOf(ReferenceTable.markdown().lines().toList());
     }
 

@@ -1,10 +1,10 @@
 /**
  * Where an operator looks at a node and steers it: a small HTTP server of its own, and what it answers.
  *
- * <p>Lives here: who may ask ({@link io.millrace.proxy.control.admin.Access}), what may be asked ({@link io.millrace.proxy.node.admin.Service}) and how
+ * <p>Lives here: who may ask ({@link io.millrace.proxy.control.admin.Access}), what may be asked ({@link io.millrace.proxy.control.admin.Route}) and how
  * it is carried. Does not live here: anything on the way of traffic, nor how a report is made ({@code report}).
  *
- * <p>Entry type: {@link io.millrace.proxy.node.admin.Admin}. Threading: sockets belong to one loop, {@code millrace-admin}; what takes time is
+ * <p>Entry type: {@link io.millrace.proxy.control.admin.AdminServer}. Threading: sockets belong to one loop, {@code millrace-admin}; what takes time is
  * done by {@code millrace-admin-work}, what waits for workers by {@code millrace-admin-waiting}, a reload by {@code millrace-reload}.
  * No worker waits for any of them.
  *

@@ -12,10 +12,10 @@ class ApiDocumentTest {
     @Test
     void theDocumentThatIsServedSaysWhatIsServed() throws IOException {
         Path served = Path.of("src/main/resources/io/millrace/proxy/control/admin/openapi.json");
-        Path made = Path.of("target/openapi.json");
+        Path made = Boolean.getBoolean("millrace.docs.update") ? served : Path.of("target/openapi.json");
         Files.writeString(made, ApiDocument.text(new Service(null, null).routes()));
         assertThat(Files.mismatch(served, made))
-                .as("after a change of the API: cp proxy/%s proxy/%s", made, served)
+                .as("to regenerate the document, run this test with -Dmillrace.docs.update")
                 .isEqualTo(-1);
     }
 }
