@@ -152,9 +152,10 @@ class HealthDocTest {
     }
 
     @Test
-    void namesEveryKindOfEvent() {
+    void namesEveryKindOfEvent() throws IOException {
+        String events = Files.readString(Path.of("..", "docs", "reference", "EVENTS.md"));
         assertThat(Arrays.stream(Transition.Kind.values()).map(kind -> "`" + kind + "`"))
-                .allMatch(page::contains);
+                .allMatch(events::contains);
     }
 
     private static DocTable only(String firstColumn) {

@@ -265,8 +265,12 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
                 Http2Settings.DEFAULT,
                 null,
                 null);
-        onLoop(() ->
-                new Http1Downstream(this, new HttpWorker(worker), socket, new HttpCounters(), () -> settings).begin());
+        onLoop(() -> {
+            Http1Downstream connection =
+                    new Http1Downstream(this, new HttpWorker(worker), socket, new HttpCounters(), () -> settings);
+            worker.connections().add(connection);
+            connection.begin();
+        });
     }
 
     private void arrive(byte[] bytes) {
