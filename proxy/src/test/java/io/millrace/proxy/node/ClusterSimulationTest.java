@@ -263,7 +263,7 @@ final class ClusterSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1_700, 2_600, 20_000})
+    @ValueSource(longs = {1_700, 2_030, 2_070, 2_600, 20_000})
     void aDetachedHolderMovesNothing(long millis) {
         start(millis, 2, "");
         startClients();

@@ -25,11 +25,7 @@ record SimulatedProbes(SimulatedSite site, int node, Wire wire) implements Healt
                 listener.onResult(result);
             }
         };
-        ProbeResult result = site.connect(node, target.address().getAddress().getHostAddress());
-        if (result != null) {
-            ProbeResult seen = probe instanceof Probe.Reach ? ProbeResult.passed(Layer.L4) : result;
-            site.after(SimulatedSite.STEP_MILLIS * (1 + site.random.nextInt(3)), () -> end.accept(seen));
-        }
+        send(probe, target, ended, end);
         return new Attempt() {
             @Override
             public void expire() {
@@ -41,6 +37,17 @@ record SimulatedProbes(SimulatedSite site, int node, Wire wire) implements Healt
                 ended.set(true);
             }
         };
+    }
+
+    /** A lost SYN is sent again after a second, in a race with the timers that started with it. */
+    private void send(Probe probe, Target target, AtomicBoolean ended, Consumer<ProbeResult> end) {
+        ProbeResult result = site.connect(node, target.address().getAddress().getHostAddress());
+        if (result != null) {
+            ProbeResult seen = probe instanceof Probe.Reach ? ProbeResult.passed(Layer.L4) : result;
+            site.after(SimulatedSite.STEP_MILLIS * (1 + site.random.nextInt(3)), () -> end.accept(seen));
+        } else if (!ended.get()) {
+            site.after(950 + site.random.nextInt(100), () -> send(probe, target, ended, end));
+        }
     }
 
     @Override

@@ -47,6 +47,9 @@ public final class Reachability implements Prober {
     /** One lost packet is no silence. This round begins before default checks can mark an endpoint DOWN. */
     private static final int SILENT_ROUND = 3;
 
+    /** An answer this late is no longer slow: it may be to a SYN that was lost, which is sent again after a second. */
+    private static final int LOSS_ROUND = 5;
+
     private static final int LASTING_ROUND = 6;
 
     private final HealthNetwork network;
@@ -201,7 +204,7 @@ public final class Reachability implements Prober {
         attempts.clear();
         if (silence.silent()) {
             // An answer to a probe from before the silence was only slow.
-            boolean wasSilent = silence.lasting() || startedNanos - silence.sinceNanos() >= 0;
+            boolean wasSilent = round >= LOSS_ROUND || startedNanos - silence.sinceNanos() >= 0;
             publish(new Silence(
                     Stage.NONE, silence.sinceNanos(), nanoClock.getAsLong(), silence.ends() + (wasSilent ? 1 : 0)));
         }
