@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.net.tls.EcCurve;
 import io.millrace.proxy.net.tls.ServerTls;
-import io.millrace.proxy.node.admin.Admin;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -58,7 +57,7 @@ public final class AdminServer implements AutoCloseable {
      * Who works for the admin listener, from the start of the node to its end.
      *
      * @param waiting for questions that wait for others, lest all the rest wait as well
-     * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@link Admin#THREAD_PREFIX}
+     * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@code Admin.THREAD_PREFIX}
      */
     public record Crew(
             EventLoop loop, Turns turns, Work work, Work waiting, Work reloading, EventClients events, Unsent unsent) {
