@@ -38,7 +38,7 @@ record NodeStatus(StatusReport core, List<Line> summaries, List<Line> tables) {
 
     private <T> void add(StatusMember<T> member, AdminClient.Answer answer, List<ProblemReport> problems)
             throws CommandFailure {
-        T report = ReportReader.member(answer.text(), member.name(), member);
+        T report = ReportReader.member(answer.text(), member.name(), member.type());
         if (report != null) {
             problems.addAll(member.problems(report));
             addBlock(summaries, member.summary(report));

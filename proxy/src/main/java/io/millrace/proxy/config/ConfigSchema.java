@@ -5,13 +5,13 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The JSON Schema (draft 2020-12) of a configuration file, for editors that complete and check as one writes. */
 public final class ConfigSchema {
@@ -36,14 +36,22 @@ public final class ConfigSchema {
             DefaultPrettyPrinter layout =
                     new DefaultPrettyPrinter(separators).withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
             try {
-                return new ObjectMapper()
-                                .writer(layout)
-                                .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-                                .writeValueAsString(schema)
-                        + "\n";
+                return new ObjectMapper().writer(layout).writeValueAsString(ordered(schema)) + "\n";
             } catch (JsonProcessingException bug) {
                 throw new IllegalStateException("the schema cannot be written", bug);
             }
+        }
+
+        /** Sorts the maps that have no order of their own. */
+        private static Object ordered(Object value) {
+            if (value instanceof Map<?, ?> map) {
+                Map<Object, Object> copy = map instanceof LinkedHashMap ? new LinkedHashMap<>() : new TreeMap<>();
+                map.forEach((key, member) -> copy.put(key, ordered(member)));
+                return copy;
+            }
+            return value instanceof Collection<?> list
+                    ? list.stream().map(Printer::ordered).toList()
+                    : value;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,6 +23,8 @@ public final class Extensions {
 
     /** The extensions of one type, in the order of the list. */
     public static <T> List<T> of(Class<T> type) {
+        Objects.requireNonNull(
+                ALL, "a static field or constructor of a feature uses a core section of the configuration");
         return ALL.stream().filter(type::isInstance).map(type::cast).toList();
     }
 }

@@ -67,7 +67,7 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
 
     /** What a route has that sets this section to {@code off}; null if that equals leaving it out. */
     default @Nullable PolicyConfig off() {
-        return merge() == Merge.ADD ? new PolicyOff(key().name()) : null;
+        return merge() == Merge.ROUTE_ONLY || phase() == Phase.ACTION ? null : new PolicyOff(key().name());
     }
 
     /** The settings of a route whose listener has some too. Override it for {@link Merge#COMBINE}. */

@@ -1,9 +1,10 @@
 package io.millrace.proxy.control;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.ProblemReport;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> its report
  */
 @NullMarked
-public abstract class StatusMember<T> extends TypeReference<T> {
+public abstract class StatusMember<T> {
 
     private final String name;
     private final String description;
@@ -33,6 +34,11 @@ public abstract class StatusMember<T> extends TypeReference<T> {
                 .<StatusMember<?>>map(Feature::statusMember)
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** The {@code T} of a direct subclass. */
+    public final Type type() {
+        return ((ParameterizedType) getClass().getGenericSuperclass()).getActualTypeArguments()[0];
     }
 
     public final String name() {

@@ -141,6 +141,7 @@ public final class Node {
         Transport.Choice transport = choose(config.node().transport());
         Node node = new Node(config, transport);
         node.features = new NodeFeatures(node, node.logs, Descriptors.probes(node.freeDescriptors));
+        node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);

@@ -116,6 +116,11 @@ final class NodeMeters {
                         wanted.put(new TierOf(pool.name(), tier), meters -> health.addTier(meters, pool.name(), tier)));
     }
 
+    /** Registers what the features have before the first configuration is active. */
+    void addFeatures(List<FeaturePart> features) {
+        features.forEach(feature -> feature.metrics().forEach((key, add) -> metersOf.put(key, registered(add))));
+    }
+
     /** Meters that a node has from its start to its end. */
     void add(Consumer<Registration> meters) {
         registered(meters);

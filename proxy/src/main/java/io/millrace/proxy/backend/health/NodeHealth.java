@@ -204,7 +204,7 @@ public final class NodeHealth implements AutoCloseable {
         return monitor;
     }
 
-    /** From the next {@link #apply} on, {@code next} hands the pools to the monitor, with what it adds to them. */
+    /** From the next {@link #apply} on, {@code next} hands the pools to the monitor, with what it adds to them. For one part only. */
     public synchronized void applyThrough(BiConsumer<Collection<Pool>, List<WatchedPool>> next) {
         applying = next;
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.admin;
 
+import io.millrace.proxy.control.report.Words;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -51,11 +52,11 @@ public record Call(
             return otherwise;
         }
         for (E constant : type.getEnumConstants()) {
-            if (values.equals(List.of(Json.word(constant)))) {
+            if (values.equals(List.of(Words.word(constant)))) {
                 return constant;
             }
         }
-        String expected = Stream.of(type.getEnumConstants()).map(Json::word).collect(Collectors.joining(", "));
+        String expected = Stream.of(type.getEnumConstants()).map(Words::word).collect(Collectors.joining(", "));
         throw new Problem(HttpResponseStatus.BAD_REQUEST, name + " (expected: " + expected + ")");
     }
 

@@ -16,10 +16,10 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.millrace.proxy.control.report.Words;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -61,25 +61,20 @@ public final class Json {
                         JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
                 .addModule(new SimpleModule()
                         .addSerializer(Instant.class, ToStringSerializer.instance)
-                        .addSerializer(new Words()))
+                        .addSerializer(new Constants()))
                 .build();
     }
 
-    /** A constant as the configuration writes it. */
-    public static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private static final class Words extends StdSerializer<Enum<?>> {
+    private static final class Constants extends StdSerializer<Enum<?>> {
         private static final long serialVersionUID = 1L;
 
-        Words() {
+        Constants() {
             super(Enum.class, false);
         }
 
         @Override
         public void serialize(Enum<?> constant, JsonGenerator out, SerializerProvider context) throws IOException {
-            out.writeString(word(constant));
+            out.writeString(Words.word(constant));
         }
     }
 

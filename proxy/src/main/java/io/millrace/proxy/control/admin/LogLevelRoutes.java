@@ -3,6 +3,7 @@ package io.millrace.proxy.control.admin;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.LogConfig;
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import org.jspecify.annotations.NullMarked;
@@ -59,7 +60,7 @@ public final class LogLevelRoutes {
         LOG.info(
                 "admin: log level is {}{}, by {}",
                 level == null ? "reset to " : "",
-                Json.word(ProcessLog.level().level()),
+                Words.word(ProcessLog.level().level()),
                 origin);
         return report();
     }

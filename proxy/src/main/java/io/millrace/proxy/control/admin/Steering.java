@@ -9,6 +9,7 @@ import io.millrace.proxy.config.Durations;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.decision.NodeDecisions;
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.net.loop.WallClock;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -93,7 +94,7 @@ public final class Steering {
     }
 
     private static void log(AdminOverride override) {
-        String what = override.state() == null ? "weight " + override.weight() : Json.word(override.state());
+        String what = override.state() == null ? "weight " + override.weight() : Words.word(override.state());
         String until = override.untilOrNull() == null ? "" : ", until " + override.untilOrNull();
         LOG.info("admin: {} is {}{}, by {}", words(override.scope()), what, until, override.origin());
     }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamReadException;
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -15,6 +14,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.millrace.proxy.control.report.Words;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -52,12 +52,13 @@ public final class ReportReader {
     }
 
     /** One member of a response; null if it is missing. */
-    public static <T> @Nullable T member(String json, String name, TypeReference<T> type) throws CommandFailure {
+    @SuppressWarnings("TypeParameterUnusedInFormals") // The type stands for T.
+    public static <T> @Nullable T member(String json, String name, Type type) throws CommandFailure {
         try (JsonParser in = MAPPER.createParser(json)) {
             for (in.nextToken(); in.nextFieldName() != null; in.skipChildren()) {
                 in.nextToken();
                 if (name.equals(in.currentName())) {
-                    return MAPPER.readValue(in, type);
+                    return MAPPER.readValue(in, MAPPER.constructType(type));
                 }
             }
             return null;

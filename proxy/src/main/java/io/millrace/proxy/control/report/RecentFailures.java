@@ -18,6 +18,9 @@ public final class RecentFailures {
 
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** Among fewer requests, one failure would be a large share. */
+    private static final int MIN_TOTAL = 20;
+
     private record Counts(long nanos, long total, long failed) {}
 
     private record Window(Counts start, Counts nextStart) {}
@@ -25,7 +28,7 @@ public final class RecentFailures {
     private final Map<String, Window> windows = new HashMap<>();
     private long sweptNanos;
 
-    /** Notes a pool's counters. Returns null without traffic since a recent report. */
+    /** Notes a pool's counters. Returns null with too little traffic since a recent report. */
     public synchronized @Nullable Double percent(String pool, long total, long failed, long nowNanos) {
         if (Math.abs(nowNanos - sweptNanos) > STEP_NANOS) {
             windows.values().removeIf(window -> nowNanos - window.nextStart().nanos() > MAX_AGE_NANOS);
@@ -40,6 +43,6 @@ public final class RecentFailures {
         // A reload that removes endpoints lowers the counters.
         long gained = total - window.start().total();
         long lost = Math.max(0, failed - window.start().failed());
-        return gained <= 0 ? null : (Double) Math.min(100, 100.0 * lost / gained);
+        return gained < MIN_TOTAL ? null : (Double) Math.min(100, 100.0 * lost / gained);
     }
 }

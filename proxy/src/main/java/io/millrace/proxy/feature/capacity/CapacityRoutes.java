@@ -5,10 +5,10 @@ import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
-import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Steering;
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.gtm.GtmRoutes;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -100,7 +100,7 @@ final class CapacityRoutes {
         }
         for (Workload.Measure measure : Workload.Measure.values()) {
             if (load.amountOrZero(measure) < 0 || load.amountOrZero(measure) > MAX_AMOUNT) {
-                throw badRequest(Json.word(measure) + " (expected: a number from 0 to 1e15)");
+                throw badRequest(Words.word(measure) + " (expected: a number from 0 to 1e15)");
             }
         }
         if (report.balancer() != null && !BALANCER.matcher(report.balancer()).matches()) {

@@ -37,7 +37,6 @@ import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.Reloads;
 import io.millrace.proxy.stats.metrics.PrometheusText;
-import io.millrace.sessionsync.gossip.Routes;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -377,7 +376,7 @@ public final class Service {
     }
 
     private static Answer document() {
-        try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
+        try (InputStream in = Route.class.getResourceAsStream("openapi.json")) {
             return new Answer.Whole(HttpResponseStatus.OK, "application/json", in.readAllBytes());
         } catch (IOException broken) {
             throw new UncheckedIOException("openapi.json in the program's own jar cannot be read", broken);

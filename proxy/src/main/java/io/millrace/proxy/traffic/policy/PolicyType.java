@@ -38,7 +38,10 @@ public abstract class PolicyType<V, C extends PolicyConfig> implements PolicyKey
         return merge;
     }
 
-    /** Adds the policy's steps to a plan. Called at each start and reload, on the thread that applies the file. */
+    /**
+     * Adds the policy's steps to a plan. Called at each start and reload, on the thread that applies the file.
+     * It must not fail, because the reload can no longer be refused: read files and check values in the key's type.
+     */
     public abstract void compile(C config, PolicyContext context, PlanBuilder plan);
 
     /** Adds what must still happen on a route that sets a listener's shared policy to {@code off}. */

@@ -19,6 +19,13 @@ class RecentFailuresTest {
     }
 
     @Test
+    void aFewRequestsMeasureNothing() {
+        failures.percent("app", 0, 0, 0);
+        assertThat(failures.percent("app", 19, 1, SECOND)).isNull();
+        assertThat(failures.percent("app", 20, 1, 2 * SECOND)).isEqualTo(5);
+    }
+
+    @Test
     void anOldReportAndLoweredCountersMeasureNothing() {
         failures.percent("app", 0, 0, 0);
         assertThat(failures.percent("app", 100, 100, 61 * SECOND)).isNull();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.millrace.proxy.config.Config;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -63,7 +62,6 @@ class VirtualAddressIT {
                           - { name: raw, bind: 127.0.0.1:0, protocol: tcp, pool: web }
                         pools: [ { name: web, endpoints: [ 127.0.0.1:%d ] } ]
                         """.formatted(backend.port()))) {
-            Config config = node.node().inForce().config();
             Future<Duration> handover;
             try (RawClient relayed = RawClient.connect(node.address("raw"));
                     RawClient idle = node.connect()) {

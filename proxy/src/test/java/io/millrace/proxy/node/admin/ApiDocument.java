@@ -15,12 +15,12 @@ import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
 import com.github.victools.jsonschema.generator.SchemaVersion;
 import com.github.victools.jsonschema.module.jackson.JacksonModule;
 import io.millrace.proxy.control.StatusMember;
-import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Scoped;
 import io.millrace.proxy.control.report.DeliveryReport;
 import io.millrace.proxy.control.report.ReloadReport;
+import io.millrace.proxy.control.report.Words;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -74,7 +74,7 @@ final class ApiDocument {
             return null;
         }
         for (Object constant : type.getErasedType().getEnumConstants()) {
-            word.withArray("enum").add(Json.word((Enum<?>) constant));
+            word.withArray("enum").add(Words.word((Enum<?>) constant));
         }
         return new CustomDefinition(word, true);
     }
@@ -102,8 +102,7 @@ final class ApiDocument {
         problem(components.putObject("responses").putObject("Problem").put("description", "Why nothing was done"));
         ObjectNode delivery = schemas.createSchemaReference(DeliveryReport.class);
         ObjectNode members = MAPPER.createObjectNode();
-        StatusMember.all()
-                .forEach(member -> members.set(member.name(), schemas.createSchemaReference(member.getType())));
+        StatusMember.all().forEach(member -> members.set(member.name(), schemas.createSchemaReference(member.type())));
         ObjectNode definitions = schemas.collectDefinitions("components/schemas");
         StatusMember.all()
                 .forEach(member -> members.withObjectProperty(member.name()).put("description", member.description()));

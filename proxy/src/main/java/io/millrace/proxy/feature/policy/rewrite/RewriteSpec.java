@@ -7,6 +7,7 @@ import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.ListenerSpec;
 import io.millrace.proxy.config.Located;
 import io.millrace.proxy.config.MatchSpec;
+import io.millrace.proxy.config.PolicyConfig;
 import io.millrace.proxy.config.PolicyKey;
 import io.millrace.proxy.config.PolicySpec;
 import io.millrace.proxy.config.Reading;
@@ -19,6 +20,7 @@ import io.millrace.proxy.config.UrlParts;
 import io.millrace.proxy.config.ValueTemplate;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.feature.policy.rewrite.RewriteConfig.Replacement;
+import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of the policy {@code rewrite}. */
 @NullMarked
@@ -144,5 +147,11 @@ public final class RewriteSpec extends PolicyType<Values, RewriteConfig> {
     @Override
     public void compile(RewriteConfig config, PolicyContext context, PlanBuilder plan) {
         plan.filterRequests(new Rewrite(config, context.paths(), context.listener(), context.scope()));
+    }
+
+    /** A listener that has routes has no rewrite to switch off. */
+    @Override
+    public @Nullable PolicyConfig off() {
+        return null;
     }
 }
