@@ -137,6 +137,9 @@ class SharedOverridesIT {
         AdminNode n0 = startWithoutState(0);
         AdminNode n1 = startWithoutState(1);
         zones.failOverAndRecover(n0, n1);
+        // A hold is shared only once a client has used the backup.
+        assertThat(whoServes(n0)).isEqualTo("backup");
+        awaitValue(n0, "/overrides", "/holds/0/scope", "cluster");
         zones.stop(n1);
 
         AdminNode restarted = startWithoutState(1);
