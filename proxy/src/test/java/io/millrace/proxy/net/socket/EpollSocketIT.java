@@ -119,9 +119,12 @@ class EpollSocketIT {
                 int before = packetsSent(socket);
                 socket.endFollows();
                 send(socket);
-                assertThat(packetsSent(socket)).isEqualTo(before);
+                // The kernel holds the bytes for 200 ms only, and a first assertion can take longer to load.
+                int held = packetsSent(socket);
                 socket.endOutput();
-                assertThat(packetsSent(socket)).isEqualTo(before + 1);
+                int ended = packetsSent(socket);
+                assertThat(held).isEqualTo(before);
+                assertThat(ended).isEqualTo(before + 1);
                 socket.close();
             });
             assertThat(server.accept().getInputStream().readAllBytes()).containsExactly(1);
