@@ -41,21 +41,21 @@ final class OtlpPart implements FeaturePart, TraceSource {
         return Map.of(this, this::addMetrics);
     }
 
-    private void addMetrics(Registration meters) {
-        addCalls(meters, "meters", collectors.metersCalls());
-        addCalls(meters, "spans", collectors.spansCalls());
-        meters.counter(
+    private void addMetrics(Registration metrics) {
+        addCalls(metrics, "meters", collectors.metersCalls());
+        addCalls(metrics, "spans", collectors.spansCalls());
+        metrics.counter(
                 "millrace.spans.dropped",
                 "Sampled spans that were not exported",
                 Tags.empty(),
                 collectors.spans().dropped());
     }
 
-    private static void addCalls(Registration meters, String of, CallCounters calls) {
+    private static void addCalls(Registration metrics, String of, CallCounters calls) {
         String meaning = "Export requests to OTLP collectors";
         Tags tags = Tags.of("of", of);
-        meters.counter("millrace.otlp.calls", meaning, tags.and("result", "ok"), calls.taken());
-        meters.counter("millrace.otlp.calls", meaning, tags.and("result", "failed"), calls.failed());
+        metrics.counter("millrace.otlp.calls", meaning, tags.and("result", "ok"), calls.taken());
+        metrics.counter("millrace.otlp.calls", meaning, tags.and("result", "failed"), calls.failed());
     }
 
     /** The last export includes the connections that the stop has cut. */
