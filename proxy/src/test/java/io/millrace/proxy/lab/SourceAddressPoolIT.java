@@ -57,6 +57,9 @@ class SourceAddressPoolIT {
     static final class Inside {
         private static final int BACKEND_PORT = 8080;
 
+        /** Below both ephemeral port ranges, in which earlier connections may still be in TIME_WAIT. */
+        private static final int FIRST_CLIENT_PORT = 10_000;
+
         private Inside() {}
 
         public static void main(String[] arguments) throws Exception {
@@ -137,7 +140,7 @@ class SourceAddressPoolIT {
                 for (int i = 0; i < 2900; i++) {
                     Socket client = new Socket();
                     held.add(client);
-                    client.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 30_000 + i));
+                    client.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), FIRST_CLIENT_PORT + i));
                     client.connect(node.address(i < 500 ? "head-start" : "web"));
                     Socket accepted = backend.accept();
                     held.add(accepted);
