@@ -50,7 +50,7 @@ class ArchitectureTest {
             traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream
-            net.egress net.proxyprotocol net.tls net.bandwidth net.socket net.loop
+            net.egress net.proxyprotocol net.tls net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.trace
             config""".split("\\s+"));
 
@@ -61,6 +61,7 @@ class ArchitectureTest {
     /** The only packages of the core that may use all of Netty. */
     private static final String[] CHANNEL_USERS = {
         ROOT + "net.socket..",
+        ROOT + "net.transfer..",
         ROOT + "net.loop..",
         ROOT + "backend.health..",
         ROOT + "backend.name..",

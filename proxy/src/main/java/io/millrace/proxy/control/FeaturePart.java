@@ -1,5 +1,6 @@
 package io.millrace.proxy.control;
 
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * The running part of a {@link Feature}. The node calls these methods in the order in which they stand here; with each reload
  * again, unless a method says that it is called once.
  *
- * <p>A part may also implement {@link TraceSource}, {@link OverrideReview} or {@link Handover.Steps}.
+ * <p>A part may also implement {@link TraceSource}, {@link OverrideReview}, {@link UpgradePart} or {@link Handover.Steps}.
  */
 @NullMarked
 public interface FeaturePart extends NodePart<Void> {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.control;
 
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.AccessLogConfig;
@@ -47,6 +48,9 @@ public interface NodeContext {
 
     /** One of the {@link FeaturePart#logs} of the configuration that is being prepared. */
     LineSink log(AccessLogConfig log);
+
+    /** What the node has received from its predecessor in an upgrade. */
+    Inheritance inheritance();
 
     /** The parts of this type, in the order of the list of features. */
     <T> List<T> parts(Class<T> type);

@@ -1,5 +1,7 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.backend.pool.Pool;
@@ -53,6 +55,7 @@ public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final long begunNanos = NanoClock.now();
+    private final Inheritance inheritance;
     private final Workers workers;
     private final Admission admission;
     private final int descriptorLimit;
@@ -94,7 +97,8 @@ public final class Node {
         STOPPING
     }
 
-    private Node(Config config, Transport.Choice transport) {
+    private Node(Config config, Transport.Choice transport, Inheritance inheritance) {
+        this.inheritance = inheritance;
         NodeConfig node = config.node();
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
         descriptorLimit = Descriptors.limit();
@@ -138,8 +142,13 @@ public final class Node {
      * @param waits called with the node when it begins to wait, so that it can be looked at meanwhile
      */
     public static Node start(Config config, Consumer<Node> waits) throws NodeStartException {
+        return start(config, waits, Inheritance.none());
+    }
+
+    /** The same for the successor in an upgrade, which takes no clients before {@link Inheritance#serve}. */
+    public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance) throws NodeStartException {
         Transport.Choice transport = choose(config.node().transport());
-        Node node = new Node(config, transport);
+        Node node = new Node(config, transport, inheritance);
         node.features = new NodeFeatures(node, node.logs, Descriptors.probes(node.freeDescriptors));
         node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
@@ -359,6 +368,16 @@ public final class Node {
     /** What moves traffic away before a {@link #stop}. */
     public Handover handover() {
         return new Handover(inForce.config().node(), features.parts(Handover.Steps.class), this::announceStop);
+    }
+
+    /** The parts that pass something to a successor, in the order of each step. */
+    public List<UpgradePart> upgradeParts() {
+        return Stream.concat(Stream.<UpgradePart>of(listeners), features.parts(UpgradePart.class).stream())
+                .toList();
+    }
+
+    Inheritance inheritance() {
+        return inheritance;
     }
 
     Workers workers() {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.AccessLogConfig;
@@ -105,6 +106,11 @@ final class NodeFeatures implements NodeContext {
     @Override
     public LineSink log(AccessLogConfig log) {
         return logs.prepared(log);
+    }
+
+    @Override
+    public Inheritance inheritance() {
+        return node.inheritance();
     }
 
     @Override

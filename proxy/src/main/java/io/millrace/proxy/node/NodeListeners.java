@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The listeners of a node, by name, and their listening sockets. A reload keeps the socket of an unchanged address. */
 @NullMarked
-final class NodeListeners implements NodePart<Map<String, Listener>> {
+final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePart {
 
     /** Identifies a bind across reloads: by its address, or for port 0 by its position in the listener. */
     private record BindKey(

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.socket;
 
+import io.millrace.proxy.net.transfer.NioDescriptors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.Epoll;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.net.socket;
+package io.millrace.proxy.net.transfer;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -6,17 +6,17 @@ import java.nio.channels.NetworkChannel;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads the file descriptor of a JDK socket channel, for socket options that the JDK lacks. It goes through
+ * Reads the file descriptor of a JDK socket channel, for calls that the JDK lacks. It goes through
  * {@code jdk.internal.misc}, which the launcher already opens for Netty.
  */
 @NullMarked
-final class NioDescriptors {
-    static final int UNKNOWN = -1;
+public final class NioDescriptors {
+    public static final int UNKNOWN = -1;
 
     private NioDescriptors() {}
 
     /** Returns {@link #UNKNOWN} if the JVM denies the access. */
-    static int of(NetworkChannel channel) {
+    public static int of(NetworkChannel channel) {
         try {
             Class<?> type = Class.forName("jdk.internal.misc.Unsafe");
             Object unsafe = type.getMethod("getUnsafe").invoke(null);

@@ -1,0 +1,76 @@
+package io.millrace.proxy.net.transfer;
+
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import org.jspecify.annotations.NullMarked;
+import java.util.ArrayList;
+
+/**
+ * What a starting node has received from its predecessor. It is empty after an ordinary start, and once the node serves.
+ *
+ * <p>Threading: any thread but a worker.
+ */
+@NullMarked
+public final class Inheritance {
+
+    private final Map<String, List<TransferMessage>> byKind = new HashMap<>();
+    private final List<Runnable> starts = new ArrayList<>();
+    private boolean waiting;
+
+    /** For a start without a predecessor. */
+    public static Inheritance none() {
+        return new Inheritance();
+    }
+
+    /** For a successor, with the messages of {@link UpgradePart#offer}. */
+    public static Inheritance of(List<TransferMessage> offered) {
+        Inheritance inheritance = new Inheritance();
+        inheritance.waiting = true;
+        offered.forEach(message -> inheritance
+                .byKind
+                .computeIfAbsent(message.kind(), kind -> new ArrayList<>())
+                .add(message));
+        return inheritance;
+    }
+
+    /** Whether the predecessor still serves, so that this node must not take clients or change anything outside itself. */
+    public synchronized boolean waiting() {
+        return waiting;
+    }
+
+    /** Removes and returns the messages of a kind, in the order in which they were sent. The caller takes their descriptors. */
+    public synchronized List<TransferMessage> take(String kind) {
+        List<TransferMessage> taken = byKind.remove(kind);
+        return taken == null ? List.of() : taken;
+    }
+
+    /** Runs {@code start} now, or in a successor when it takes over. It must be quick, and must not fail. */
+    public void onceServing(Runnable start) {
+        synchronized (this) {
+            if (waiting) {
+                starts.add(start);
+                return;
+            }
+        }
+        start.run();
+    }
+
+    /** Starts what has waited, and closes the sockets that no part has taken. */
+    public void serve() {
+        List<Runnable> due;
+        synchronized (this) {
+            waiting = false;
+            due = List.copyOf(starts);
+            starts.clear();
+        }
+        due.forEach(Runnable::run);
+        discard();
+    }
+
+    /** Closes the sockets that no part has taken. */
+    public synchronized void discard() {
+        byKind.values().forEach(messages -> messages.forEach(TransferMessage::discard));
+        byKind.clear();
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.proxy.net.transfer;
+
+import java.util.List;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.NullMarked;
+import java.io.IOException;
+import io.netty.channel.unix.FileDescriptor;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+
+/**
+ * One message of an upgrade: a kind, a body and file descriptors.
+ *
+ * <p>Every later release must read the messages of this one. A body may gain fields at its end, which older readers ignore. Any
+ * other change needs a new kind.
+ */
+@NullMarked
+public final class TransferMessage {
+
+    public static final int MAX_BODY_BYTES = 16 << 20;
+    public static final int MAX_DESCRIPTORS = 4096;
+
+    /** Writes the body of a message. */
+    @FunctionalInterface
+    public interface BodyWriter {
+        void write(DataOutputStream out) throws IOException;
+    }
+
+    private final String kind;
+    private final byte[] body;
+    private List<Integer> descriptors;
+
+    TransferMessage(String kind, byte[] body, List<Integer> descriptors) {
+        this.kind = kind;
+        this.body = body;
+        this.descriptors = List.copyOf(descriptors);
+    }
+
+    public static TransferMessage of(String kind) {
+        return of(kind, out -> {});
+    }
+
+    public static TransferMessage of(String kind, BodyWriter body) {
+        return of(kind, List.of(), body);
+    }
+
+    /** The sender keeps its descriptors: the receiver gets copies. */
+    public static TransferMessage of(String kind, List<Integer> descriptors, BodyWriter body) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            body.write(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new TransferMessage(kind, bytes.toByteArray(), descriptors);
+    }
+
+    public String kind() {
+        return kind;
+    }
+
+    /** Reads the body from its start. */
+    public DataInputStream body() {
+        return new DataInputStream(new ByteArrayInputStream(body));
+    }
+
+    byte[] bytes() {
+        return body;
+    }
+
+    List<Integer> descriptors() {
+        return descriptors;
+    }
+
+    /** Makes the caller the owner of the received descriptors. */
+    public List<Integer> takeDescriptors() {
+        List<Integer> taken = descriptors;
+        descriptors = List.of();
+        return taken;
+    }
+
+    /** Closes the received descriptors that were not taken. */
+    public void discard() {
+        takeDescriptors().forEach(TransferMessage::close);
+    }
+
+    /** Closes this process's copy of a descriptor. The socket stays open while another process has it. */
+    public static void close(int descriptor) {
+        try {
+            new FileDescriptor(descriptor).close();
+        } catch (IOException ignored) {
+            // The descriptor is gone whatever close reports.
+        }
+    }
+}

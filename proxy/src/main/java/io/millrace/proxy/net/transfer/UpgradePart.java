@@ -1,0 +1,38 @@
+package io.millrace.proxy.net.transfer;
+
+import org.jspecify.annotations.NullMarked;
+import java.io.IOException;
+
+/**
+ * A part of a node that passes sockets or state to a successor process. The old process calls the steps in the order in which they
+ * stand here. Until {@link #release}, it must be able to go on as if nothing had happened.
+ *
+ * <p>Threading: one thread, no worker. No reload runs meanwhile.
+ */
+@NullMarked
+public interface UpgradePart {
+
+    /** Sends what the successor needs for its start, which finds it in its {@link Inheritance}. Changes nothing. */
+    default void offer(TransferSink successor) throws IOException {}
+
+    /** Stops taking new clients, and sends what has changed since the offer. Clients wait in the kernel, so this must be quick. */
+    default void pause(TransferSink successor) throws IOException {}
+
+    /** Undoes the earlier steps after the successor has failed. They may have run in part, or not at all. */
+    default void resume() {}
+
+    /** The successor serves: closes this process's copies of the sockets, and moves or drains its connections. */
+    default void release(TransferSink successor) throws IOException {}
+
+    /** Sends what has come up since the release. Called ten times a second until the old process exits. */
+    default void whileDraining(TransferSink successor) throws IOException {}
+
+    /**
+     * In the successor: takes a message of the steps after the offer. Descriptors that it does not take are closed.
+     *
+     * @return false if the message is for another part
+     */
+    default boolean receive(TransferMessage message) throws IOException {
+        return false;
+    }
+}
