@@ -31,7 +31,7 @@ public final class InProcessUpgrade implements AutoCloseable {
     private final Inheritance inheritance;
     private final Node successor;
 
-    /** Runs the offer and starts the successor, which takes no clients yet. */
+    /** Runs the offer, starts the successor and runs the copy. The successor takes no clients yet. */
     public InProcessUpgrade(Node old, Config next) throws IOException, NodeStartException {
         this.old = old;
         Path directory = Files.createTempDirectory("upgrade");
@@ -52,6 +52,7 @@ public final class InProcessUpgrade implements AutoCloseable {
             close();
             throw e;
         }
+        deliver(transfer(UpgradePart::copy));
     }
 
     public Node successor() {
@@ -73,6 +74,7 @@ public final class InProcessUpgrade implements AutoCloseable {
     public void release() throws IOException {
         inheritance.serve();
         deliver(transfer(UpgradePart::release));
+        inheritance.release();
     }
 
     public void whileDraining() throws IOException {

@@ -16,7 +16,9 @@ public final class Inheritance {
 
     private final Map<String, List<TransferMessage>> byKind = new HashMap<>();
     private final List<Runnable> starts = new ArrayList<>();
+    private final List<Runnable> afterRelease = new ArrayList<>();
     private boolean waiting;
+    private boolean shared;
 
     /** For a start without a predecessor. */
     public static Inheritance none() {
@@ -27,6 +29,7 @@ public final class Inheritance {
     public static Inheritance of(List<TransferMessage> offered) {
         Inheritance inheritance = new Inheritance();
         inheritance.waiting = true;
+        inheritance.shared = true;
         offered.forEach(message -> inheritance
                 .byKind
                 .computeIfAbsent(message.kind(), kind -> new ArrayList<>())
@@ -54,6 +57,28 @@ public final class Inheritance {
             }
         }
         start.run();
+    }
+
+    /** Runs {@code task} now, or in a successor when the predecessor has left the cluster and the state directory. */
+    public void onceReleased(Runnable task) {
+        synchronized (this) {
+            if (shared) {
+                afterRelease.add(task);
+                return;
+            }
+        }
+        task.run();
+    }
+
+    /** The predecessor has finished its release, or is gone. */
+    public void release() {
+        List<Runnable> due;
+        synchronized (this) {
+            shared = false;
+            due = List.copyOf(afterRelease);
+            afterRelease.clear();
+        }
+        due.forEach(Runnable::run);
     }
 
     /** Starts what has waited, and closes the sockets that no part has taken. */

@@ -15,7 +15,10 @@ public interface UpgradePart {
     /** Sends what the successor needs for its start, which finds it in its {@link Inheritance}. Changes nothing. */
     default void offer(TransferSink successor) throws IOException {}
 
-    /** Stops taking new clients, and sends what has changed since the offer. Clients wait in the kernel, so this must be quick. */
+    /** Sends further state, which the successor's parts {@link #receive} once it has started. Clients are served meanwhile. */
+    default void copy(TransferSink successor) throws IOException {}
+
+    /** Stops taking new clients, and sends what has changed meanwhile. Clients wait in the kernel, so this must be quick. */
     default void pause(TransferSink successor) throws IOException {}
 
     /** Undoes the earlier steps after the successor has failed. They may have run in part, or not at all. */
@@ -24,7 +27,7 @@ public interface UpgradePart {
     /** The successor serves: closes this process's copies of the sockets, and moves or drains its connections. */
     default void release(TransferSink successor) throws IOException {}
 
-    /** Sends what has come up since the release. Called ten times a second until the old process exits. */
+    /** Sends what has come up since the release. Called every 10 to 100 ms until the old process exits. */
     default void whileDraining(TransferSink successor) throws IOException {}
 
     /**
