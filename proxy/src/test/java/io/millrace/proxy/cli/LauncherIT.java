@@ -186,6 +186,27 @@ class LauncherIT {
     }
 
     @Test
+    void leavesTheJvmOptionsOfAnUpgradeToTheSuccessor() throws Exception {
+        build();
+        environment.put("MILLRACE_JVM_OPTS", "-Xmx8g -XX:+UseG1GC");
+        assertThat(run(launcher, "upgrade", "lb.yaml").lines())
+                .contains("[-XX:+UseSerialGC]", "[-Xmx256m]", "exported -Xmx8g -XX:+UseG1GC")
+                .doesNotContain("[-Xmx8g]", "[-XX:+UseG1GC]");
+    }
+
+    @Test
+    void prefersTheBundledJavaToANewerOneUnlessToldOtherwise() throws Exception {
+        install();
+        jdk(tree.resolve("runtime").toString(), "17.0.1");
+        assertThat(run(launcher).lines())
+                .contains("java 17.0.1")
+                .doesNotContain("[--sun-misc-unsafe-memory-access=allow]");
+
+        environment.put("MILLRACE_JAVA", environment.get("JAVA_HOME"));
+        assertThat(run(launcher).lines()).contains("java 97.0.1");
+    }
+
+    @Test
     @Tag("packages")
     void buildsOnFirstUseAndSaysSo() throws Exception {
         maven("mkdir -p \"$TREE/proxy/target\"; touch \"$TREE/proxy/target/millrace-proxy.jar\"");
@@ -557,7 +578,7 @@ class LauncherIT {
                     -XX:AOTCacheOutput=*|-XX:ArchiveClassesAtExit=*) echo "$@" >>"${0%%/*}/trainings"; printf classes >"${option#*=}"; exit "${FAKE_ARCHIVE_EXIT:-0}" ;;
                   esac
                 done
-                echo "java %1$s"; echo "pid $$"; echo "cwd $PWD"
+                echo "java %1$s"; echo "pid $$"; echo "cwd $PWD"; echo "exported ${MILLRACE_JVM_OPTS:-}"
                 ignored=$(grep SigIgn /proc/$$/status)
                 ((0x${ignored##*[[:space:]]} & 1)) || echo hears SIGHUP
                 printf '[%%s]\\n' "$@"
