@@ -146,14 +146,18 @@ final class CtlCommand extends Ctl {
             throws CommandFailure {
         AdminClient client = client();
         if (follow) {
-            follow(client);
+            boolean upgraded;
+            do {
+                upgraded = follow(client);
+            } while (upgraded);
+            throw CommandFailure.failed("the node has ended the events (is it still running?)");
         } else {
             show(client.get("/events"), Events.class, answer -> Tables.events(answer.events()));
         }
     }
 
-    /** Tells each event once; to programs as often as it comes, since a later time it has more to say. */
-    private void follow(AdminClient client) throws CommandFailure {
+    /** Tells each event once; to programs as often as it comes, since a later time it has more to say. Returns whether an upgrade ended them. */
+    private boolean follow(AdminClient client) throws CommandFailure {
         try (EventStream coming = client.events()) {
             long last = 0;
             if (!json) {
@@ -169,8 +173,8 @@ final class CtlCommand extends Ctl {
                 }
                 last = Math.max(last, event.sequence());
             }
+            return coming.upgraded();
         }
-        throw CommandFailure.failed("the node has ended the events (is it still running?)");
     }
 
     @Command(description = "Stop sending new traffic to a target. Active requests and connections continue.")

@@ -115,7 +115,7 @@ public final class Node {
                         this.features.collect(part -> part.watchedFiles(next)).stream())
                 .toList());
         logs = new NodeLogs(count, next -> this.features.collect(part -> part.logs(next)));
-        listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener());
+        listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener(), inheritance);
         sessions = new NodeSessions(node.name(), count);
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);

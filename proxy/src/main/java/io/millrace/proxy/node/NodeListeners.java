@@ -1,5 +1,13 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.util.HashSet;
+import java.io.IOException;
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.TransferSink;
+import java.util.Set;
+import io.millrace.proxy.net.transfer.Inheritance;
+import java.io.DataInput;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
@@ -47,11 +55,20 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                     ? new BindKey(datagrams, address, listener.name(), index)
                     : new BindKey(datagrams, address, null, 0);
         }
+
+        /** The same identity across an upgrade. */
+        String text() {
+            String key = InheritedSockets.key(datagrams ? "udp" : "tcp", address);
+            return listener == null ? key : key + " " + index + " " + listener;
+        }
     }
 
     private record Binding(BoundSocket socket, Listener owner, ListenerConfig config) {}
 
+    private static final String TAKEN = "listening-sockets-taken";
+
     private final Workers workers;
+    private final Inheritance inheritance;
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
@@ -59,7 +76,15 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private Map<BindKey, Binding> bindings = Map.of();
     private Map<String, BandwidthGroup> bandwidthGroups = Map.of();
 
-    NodeListeners(Workers workers, Admission admission, Supplier<Map<String, ListenerSettings>> settings) {
+    /** In an upgrade, the sockets that the successor takes. The others serve until the release. */
+    private List<BoundSocket> moving = List.of();
+
+    NodeListeners(
+            Workers workers,
+            Admission admission,
+            Supplier<Map<String, ListenerSettings>> settings,
+            Inheritance inheritance) {
+        this.inheritance = inheritance;
         this.workers = workers;
         this.httpWorkers = workers.all().stream().map(HttpWorker::new).toList();
         this.admission = admission;
@@ -105,8 +130,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         boolean portIsOurs = Stream.concat(sockets().stream(), opened.stream())
                 .anyMatch(socket -> socket.datagrams() == key.datagrams()
                         && socket.configured().getPort() == key.address().getPort());
-        BoundSocket socket = BoundSocket.open(
-                workers, key.address(), portIsOurs, ha.isVirtual(key.address().getAddress()), owner);
+        boolean virtual = ha.isVirtual(key.address().getAddress());
+        BoundSocket socket =
+                BoundSocket.open(workers, key.text(), key.address(), portIsOurs, virtual, owner, inheritance);
         opened.add(socket);
         socket.keepAlive(config.keepalive());
         return socket;
@@ -176,6 +202,53 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 .filter(binding -> binding.config().name().equals(listener))
                 .map(binding -> binding.socket().bound())
                 .toList();
+    }
+
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        moving = sockets();
+        for (BoundSocket socket : moving) {
+            socket.offer(successor);
+        }
+    }
+
+    @Override
+    public void reply(TransferSink predecessor) throws IOException {
+        predecessor.send(TransferMessage.of(TAKEN, out -> {
+            out.writeInt(bindings.size());
+            for (BoundSocket socket : sockets()) {
+                out.writeUTF(socket.key());
+            }
+        }));
+    }
+
+    @Override
+    public boolean receive(TransferMessage message) throws IOException {
+        if (!message.kind().equals(TAKEN)) {
+            return false;
+        }
+        DataInput body = message.body();
+        Set<String> taken = new HashSet<>();
+        for (int left = body.readInt(); left > 0; left--) {
+            taken.add(body.readUTF());
+        }
+        moving = sockets().stream().filter(socket -> taken.contains(socket.key())).toList();
+        return true;
+    }
+
+    @Override
+    public void pause(TransferSink successor) throws IOException {
+        workers.onEach(worker -> moving.forEach(socket -> socket.pause(worker)));
+    }
+
+    @Override
+    public void resume() {
+        sockets().forEach(BoundSocket::resume);
+    }
+
+    @Override
+    public void release(TransferSink successor) {
+        sockets().forEach(BoundSocket::close);
     }
 
     /** Stops accepting, and asks every connection to close after its current work. */

@@ -52,6 +52,7 @@ public final class InProcessUpgrade implements AutoCloseable {
             close();
             throw e;
         }
+        deliver(transfer(successor, UpgradePart::reply), old);
         deliver(transfer(UpgradePart::copy));
     }
 
@@ -82,9 +83,13 @@ public final class InProcessUpgrade implements AutoCloseable {
     }
 
     private List<TransferMessage> transfer(Step step) throws IOException {
+        return transfer(old, step);
+    }
+
+    private List<TransferMessage> transfer(Node from, Step step) throws IOException {
         CompletableFuture<List<TransferMessage>> received = CompletableFuture.supplyAsync(
                 this::receiveStep, task -> new Thread(task, "successor").start());
-        for (UpgradePart part : old.upgradeParts()) {
+        for (UpgradePart part : from.upgradeParts()) {
             step.run(part, sending);
         }
         sending.send(TransferMessage.of("end"));
@@ -104,8 +109,12 @@ public final class InProcessUpgrade implements AutoCloseable {
     }
 
     private void deliver(List<TransferMessage> messages) throws IOException {
+        deliver(messages, successor);
+    }
+
+    private static void deliver(List<TransferMessage> messages, Node to) throws IOException {
         for (TransferMessage message : messages) {
-            for (UpgradePart part : successor.upgradeParts()) {
+            for (UpgradePart part : to.upgradeParts()) {
                 if (part.receive(message)) {
                     break;
                 }

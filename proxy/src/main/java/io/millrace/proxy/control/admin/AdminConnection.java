@@ -1,5 +1,8 @@
 package io.millrace.proxy.control.admin;
 
+import java.nio.charset.StandardCharsets;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.channel.Channel;
 import io.millrace.proxy.control.admin.Routes.Found;
 import io.millrace.proxy.traffic.http.HttpDate;
 import io.netty.buffer.ByteBuf;
@@ -54,6 +57,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private ScheduledFuture<?> deadline;
     private boolean busy;
     private boolean ahead;
+    private volatile boolean used;
+
+    /** The target of the current request. */
+    private String target = "/";
 
     /** The fields of the request whose answer are events as they come; null for none. */
     private HttpHeaders streaming;
@@ -62,6 +69,12 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         this.server = server;
         this.begun = server.accessOrNull();
         this.limit = limit;
+    }
+
+    /** Whether no request has come on a connection yet. Threading: any. */
+    static boolean isNew(Channel channel) {
+        AdminConnection connection = channel.pipeline().get(AdminConnection.class);
+        return connection != null && !connection.used;
     }
 
     @Override
@@ -98,6 +111,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             return;
         }
         busy = true;
+        used = true;
+        target = request.uri();
         cancelDeadline();
         limit.awaitsNoLonger(channel.channel());
         boolean keepAlive = HttpUtil.isKeepAlive(request);
@@ -195,11 +210,19 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private void send(ChannelHandlerContext channel, FullHttpResponse response, boolean keepAlive) {
         awaitClient(channel);
+        if (response.status().equals(HttpResponseStatus.TEMPORARY_REDIRECT)) {
+            // The same target on a new connection reaches the successor.
+            response.headers().set(HttpHeaderNames.LOCATION, target);
+        }
+        boolean last = server.upgrading();
+        if (last) {
+            HttpUtil.setKeepAlive(response, false);
+        }
         int size = response.content().readableBytes();
         ChannelFuture answered = channel.writeAndFlush(response);
         server.unsent().add(size, answered);
         answered.addListener(written -> {
-            if (written.isSuccess() && keepAlive && !ahead && mayGoOn()) {
+            if (written.isSuccess() && keepAlive && !last && !ahead && mayGoOn()) {
                 busy = false;
                 next(channel);
             } else {
@@ -256,6 +279,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         if (streaming == null ? !busy && !mayGoOn() : !mayHear(channel)) {
             // The end of TLS takes a moment, in which no request counts.
             busy = true;
+            if (streaming != null && server.handedOver()) {
+                channel.writeAndFlush(new DefaultLastHttpContent(Unpooled.copiedBuffer(
+                        EventClients.UPGRADED + "\n\n", StandardCharsets.US_ASCII)));
+            }
             channel.close();
         }
     }
@@ -268,7 +295,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private boolean mayHear(ChannelHandlerContext channel) {
-        if (!mayGoOn()) {
+        if (!mayGoOn() || server.handedOver()) {
             return false;
         }
         try {

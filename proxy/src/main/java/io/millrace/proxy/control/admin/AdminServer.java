@@ -1,5 +1,11 @@
 package io.millrace.proxy.control.admin;
 
+import java.util.function.Supplier;
+import java.time.Duration;
+import java.io.IOException;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelHandlerContext;
+import java.io.InterruptedIOException;
 import io.millrace.proxy.net.tls.EcCurve;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -39,6 +45,12 @@ public final class AdminServer implements AutoCloseable {
     static final int MOST_HEAD = 16 * 1024;
     private static final int MOST_LINE = 4096;
 
+    private static final Duration FIRST_REQUEST_WAIT = Duration.ofMillis(100);
+    private static final Duration ORDER_WAIT = Duration.ofSeconds(3);
+
+    /** Long enough for a poller to ask again and be told that the connection ends, instead of racing with its close. */
+    private static final Duration LAST_REQUEST_WAIT = Duration.ofSeconds(2);
+
     /** What each connection is told when others may ask than before, or nobody. */
     static final Object ACCESS_CHANGED = new Object();
 
@@ -51,7 +63,15 @@ public final class AdminServer implements AutoCloseable {
     /** Null once it is closed. Threading: the loop, as soon as it listens. */
     private Access accessOrNull;
 
+    private final OrderGate orders = new OrderGate();
+    private final ConnectionLimit limit = new ConnectionLimit(MOST_CONNECTIONS);
+    private final AcceptPause acceptPause = new AcceptPause();
     private Channel listening;
+
+    /** From the offer to a successor on, each response ends its connection, so that few are left at the handover. */
+    private volatile boolean upgrading;
+
+    private volatile boolean handedOver;
 
     /**
      * Who works for the admin listener, from the start of the node to its end.
@@ -77,10 +97,8 @@ public final class AdminServer implements AutoCloseable {
         this.accessOrNull = access;
     }
 
-    /** Takes connections of a bound socket, and none of the one before any more. */
+    /** Takes connections of a bound socket. Call it once. */
     public void listen(ServerSocketChannel socket) {
-        stopListening();
-        ConnectionLimit limit = new ConnectionLimit(MOST_CONNECTIONS);
         listening = new ServerBootstrap()
                 .group(crew.loop())
                 .channelFactory(() -> new NioServerSocketChannel(socket))
@@ -88,7 +106,7 @@ public final class AdminServer implements AutoCloseable {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel server) {
-                        server.pipeline().addLast(new PacedReads(crew.turns()), limit);
+                        server.pipeline().addLast(acceptPause, new PacedReads(crew.turns()), limit);
                     }
                 })
                 .childOption(ChannelOption.AUTO_READ, false)
@@ -96,10 +114,86 @@ public final class AdminServer implements AutoCloseable {
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(EventClients.MOST_WAITING / 2, EventClients.MOST_WAITING))
-                .childHandler(new Connections(limit))
+                .childHandler(new Connections())
                 .register()
                 .syncUninterruptibly()
                 .channel();
+    }
+
+    /** A successor starts. */
+    public void beginUpgrade() {
+        upgrading = true;
+    }
+
+    /** Stops accepting, and returns once no order runs. Later orders wait. Threading: any thread but the loop. */
+    public void pause() throws IOException {
+        crew.loop().submit(acceptPause::begin).syncUninterruptibly();
+        // Most clients that have just connected can still be served in full.
+        connections
+                .newCloseFuture(AdminConnection::isNew)
+                .awaitUninterruptibly(FIRST_REQUEST_WAIT.toMillis());
+        try {
+            if (!orders.pause(ORDER_WAIT)) {
+                throw new IOException("an admin request is still running after " + ORDER_WAIT.toSeconds() + " s");
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+    }
+
+    /** The successor has failed. */
+    public void resume() {
+        upgrading = false;
+        orders.resume();
+        crew.loop().execute(acceptPause::end);
+    }
+
+    /** The successor serves: ends event streams, and redirects orders. Each open connection gets one more response. */
+    public void release() {
+        handedOver = true;
+        orders.release();
+        stopListening();
+        crew.loop().execute(() -> connections.forEach(each -> each.pipeline().fireUserEventTriggered(ACCESS_CHANGED)));
+    }
+
+    boolean upgrading() {
+        return upgrading;
+    }
+
+    boolean handedOver() {
+        return handedOver;
+    }
+
+    /** Holds back the server channel's request for the next connection. Threading: the loop. */
+    private static final class AcceptPause extends ChannelOutboundHandlerAdapter {
+        private ChannelHandlerContext server;
+        private boolean paused;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            server = context;
+        }
+
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (!paused) {
+                context.read();
+            }
+        }
+
+        void begin() {
+            paused = true;
+            // Netty withdraws a pending read only when this option changes to false.
+            server.channel().config().setAutoRead(true).setAutoRead(false);
+        }
+
+        void end() {
+            if (paused) {
+                paused = false;
+                server.read();
+            }
+        }
     }
 
     private void stopListening() {
@@ -109,12 +203,6 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private final class Connections extends ChannelInitializer<Channel> {
-
-        private final ConnectionLimit limit;
-
-        Connections(ConnectionLimit limit) {
-            this.limit = limit;
-        }
 
         @Override
         protected void initChannel(Channel channel) {
@@ -166,7 +254,8 @@ public final class AdminServer implements AutoCloseable {
         if (route.forAll()) {
             then.accept(answer(route, call));
         } else if (route.isOrder()) {
-            work.order(() -> answer(route, call), answer -> {
+            Supplier<Answer> order = () -> answer(route, call);
+            work.order(() -> route.waits() ? orders.runLockedOut(order) : orders.run(order), answer -> {
                 if (answer instanceof Answer.Deferred deferred) {
                     deferred.response().thenAcceptAsync(then, crew.loop());
                 } else {
@@ -207,6 +296,9 @@ public final class AdminServer implements AutoCloseable {
     @Override
     public void close() {
         stopListening();
+        if (handedOver) {
+            connections.newCloseFuture().awaitUninterruptibly(LAST_REQUEST_WAIT.toMillis());
+        }
         access(null);
     }
 }

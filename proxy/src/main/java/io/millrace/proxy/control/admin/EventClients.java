@@ -26,6 +26,9 @@ import java.util.function.Predicate;
  */
 public final class EventClients implements Journal.Listener {
 
+    /** The comment that ends a stream when a successor has taken over. */
+    public static final String UPGRADED = ": upgraded";
+
     static final int MOST = 100;
     static final int MOST_WAITING = 2 << 20;
     static final int FEW_WAITING = 32 << 10;

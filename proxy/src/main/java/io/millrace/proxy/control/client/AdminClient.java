@@ -102,6 +102,10 @@ public final class AdminClient {
 
     private Answer answer(HttpRequest request) throws CommandFailure {
         HttpResponse<String> response = send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() == 307) {
+            // The old process of an upgrade did not run it, and has closed the connection.
+            response = send(request, HttpResponse.BodyHandlers.ofString());
+        }
         Answer answer = new Answer(response.statusCode(), response.body());
         boolean reloadFailed = answer.status() == 422;
         if (answer.status() != 200 && !reloadFailed) {

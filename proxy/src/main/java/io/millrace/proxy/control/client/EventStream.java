@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.client;
 
+import io.millrace.proxy.control.admin.EventClients;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ public final class EventStream implements AutoCloseable {
     private final InputStream answer;
     private final BufferedReader lines;
     private final Duration longestSilence;
+    private boolean upgraded;
 
     EventStream(InputStream answer, Duration longestSilence) {
         this.answer = answer;
@@ -35,9 +37,15 @@ public final class EventStream implements AutoCloseable {
     public String nextOrNull() throws CommandFailure {
         String line = lineOrNull();
         while (line != null && !line.startsWith("data:")) {
+            upgraded |= line.equals(EventClients.UPGRADED);
             line = lineOrNull();
         }
         return line == null ? null : line.substring(5).strip();
+    }
+
+    /** Whether the events ended because a successor has taken over, which has the next ones. */
+    public boolean upgraded() {
+        return upgraded;
     }
 
     private String lineOrNull() throws CommandFailure {

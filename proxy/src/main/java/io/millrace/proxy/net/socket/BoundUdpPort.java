@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.socket;
 
+import java.util.stream.Stream;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.netty.buffer.ByteBuf;
@@ -61,13 +62,55 @@ final class BoundUdpPort extends UdpPort {
             UdpPortHandler handler,
             Function<InetAddress, List<InetAddress>> addresses)
             throws IOException {
+        BoundUdpPort bound = bindAlone(worker, address, handler, addresses);
+        bound.bindEach();
+        return bound;
+    }
+
+    /** As {@link Sockets#bindUdpAlone}. */
+    static BoundUdpPort bindAlone(
+            Worker worker,
+            InetSocketAddress address,
+            UdpPortHandler handler,
+            Function<InetAddress, List<InetAddress>> addresses)
+            throws IOException {
         boolean wildcard = address.getAddress().isAnyLocalAddress();
         boolean tellsRecipient = wildcard && worker.transport() == Transport.EPOLL;
         ChannelUdpPort first = ChannelUdpPort.bind(worker, address, tellsRecipient, handler);
         LocalSenders senders = tellsRecipient ? new LocalSenders(worker, first, handler) : null;
-        BoundUdpPort bound = new BoundUdpPort(worker, first, handler, addresses, senders);
-        bound.bindEach();
+        return new BoundUdpPort(worker, first, handler, addresses, senders);
+    }
+
+    /** As {@link Sockets#adoptUdp}. */
+    static BoundUdpPort adopt(
+            Worker worker,
+            List<Integer> descriptors,
+            UdpPortHandler handler,
+            Function<InetAddress, List<InetAddress>> addresses) {
+        ChannelUdpPort first = ChannelUdpPort.adopt(worker, descriptors.get(0), handler);
+        boolean wildcard = first.address().getAddress().isAnyLocalAddress();
+        BoundUdpPort bound = new BoundUdpPort(
+                worker, first, handler, addresses, wildcard ? new LocalSenders(worker, first, handler) : null);
+        Map<InetAddress, ChannelUdpPort> others = new HashMap<>();
+        for (int descriptor : descriptors.subList(1, descriptors.size())) {
+            ChannelUdpPort port = ChannelUdpPort.adopt(worker, descriptor, handler);
+            others.put(port.address().getAddress(), port);
+        }
+        bound.byAddress = others;
         return bound;
+    }
+
+    @Override
+    public List<Integer> descriptors() {
+        return Stream.concat(Stream.of(first), byAddress.values().stream())
+                .map(ChannelUdpPort::descriptor)
+                .toList();
+    }
+
+    @Override
+    public void pause() {
+        first.pause();
+        byAddress.values().forEach(ChannelUdpPort::pause);
     }
 
     private void bindEach() {

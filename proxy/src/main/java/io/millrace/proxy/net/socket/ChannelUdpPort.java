@@ -76,6 +76,15 @@ final class ChannelUdpPort {
         return new ChannelUdpPort(worker, channel);
     }
 
+    /** As {@link #bind}, but takes over a predecessor's socket. */
+    static ChannelUdpPort adopt(Worker worker, int descriptor, UdpPortHandler handler) {
+        DatagramChannel channel = new EpollDatagramChannel(descriptor);
+        configure(worker, channel, channel.localAddress().getAddress().isAnyLocalAddress());
+        channel.pipeline().addLast(new Receiving(handler));
+        worker.loop().register(channel).syncUninterruptibly();
+        return new ChannelUdpPort(worker, channel);
+    }
+
     /** Takes over a channel that only sends. Threading: the worker. */
     static ChannelUdpPort sending(Worker worker, DatagramChannel channel, UdpPortHandler handler) {
         channel.config().setAutoRead(false);
@@ -114,6 +123,15 @@ final class ChannelUdpPort {
     /** Threading: any. */
     void start() {
         channel.config().setAutoRead(true);
+    }
+
+    void pause() {
+        channel.config().setAutoRead(false);
+    }
+
+    /** Threading: any. */
+    int descriptor() {
+        return ((EpollDatagramChannel) channel).fd().intValue();
     }
 
     /** Sends in this turn, or drops where too much waits. Returns whether it is sent. */

@@ -72,6 +72,19 @@ final class EpollListeningSocket extends ListeningSocket implements RawHandle {
         }
     }
 
+    /** As {@link Sockets#adopt}. */
+    static ListeningSocket adopt(Worker worker, int number, int backlog, AcceptListener listener) {
+        LinuxSocket descriptor = LinuxSocket.newSocket(number);
+        InetSocketAddress address = descriptor.localAddress();
+        boolean ipv6 = address.getAddress() instanceof Inet6Address;
+        return new EpollListeningSocket(worker, descriptor, listener, address, backlog, ipv6);
+    }
+
+    @Override
+    public int descriptor() {
+        return descriptor.intValue();
+    }
+
     private static LinuxSocket newSocket(boolean ipv6) throws IOException {
         try {
             return LinuxSocket.newSocketStream(ipv6);
@@ -187,13 +200,14 @@ final class EpollListeningSocket extends ListeningSocket implements RawHandle {
 
     private void closeNow() {
         accepting = false;
+        // First: while another process holds the socket, epoll would keep reporting the closed number.
+        if (registration != null) {
+            registration.cancel();
+        }
         try {
             descriptor.close();
         } catch (IOException ignored) {
             // The descriptor is gone whatever close reports.
-        }
-        if (registration != null) {
-            registration.cancel();
         }
     }
 }

@@ -33,13 +33,18 @@ public abstract class ListeningSocket {
     /** The address in use. */
     public abstract InetSocketAddress address();
 
+    /** The file descriptor, for a successor. Only epoll has one. */
+    public int descriptor() {
+        throw new UnsupportedOperationException("an upgrade needs the epoll transport");
+    }
+
     /** Accepts, or leaves connections in the kernel's backlog. */
     public abstract void accepting(boolean wanted);
 
     /** Sets TCP keepalive for the connections that arrive from now on. Not to be called after {@link #close}. */
     public abstract void keepAlive(TcpKeepalive keepalive);
 
-    /** Stops listening and waits until that is done. On epoll those who wait in the backlog are accepted before that; elsewhere they are reset. */
+    /** Stops listening and waits until that is done. On epoll an accepting socket first takes those who wait in the backlog; elsewhere they are reset. */
     public abstract void close();
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.socket;
 
+import java.util.List;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import java.io.IOException;
@@ -60,6 +61,11 @@ public final class Sockets {
         return ChannelListeningSocket.bind(worker, address, backlog, listener);
     }
 
+    /** As {@link #bind}, but takes over a predecessor's socket. Needs epoll. */
+    public static ListeningSocket adopt(Worker worker, int descriptor, int backlog, AcceptListener listener) {
+        return EpollListeningSocket.adopt(worker, descriptor, backlog, listener);
+    }
+
     /**
      * Throws where another program listens on {@code address}. Why: SO_REUSEPORT would let both share the port in silence; a plain bind
      * tells.
@@ -78,6 +84,17 @@ public final class Sockets {
      */
     public static UdpPort bindUdp(Worker worker, InetSocketAddress address, UdpPortHandler handler) throws IOException {
         return BoundUdpPort.bind(worker, address, handler, LocalAddresses::of);
+    }
+
+    /** As {@link #bindUdp}, but a wildcard gets its sockets for single addresses only at {@link UdpPort#followAddresses}. */
+    public static UdpPort bindUdpAlone(Worker worker, InetSocketAddress address, UdpPortHandler handler)
+            throws IOException {
+        return BoundUdpPort.bindAlone(worker, address, handler, LocalAddresses::of);
+    }
+
+    /** As {@link #bindUdp}, but takes over a predecessor's {@link UdpPort#descriptors}. Needs epoll. */
+    public static UdpPort adoptUdp(Worker worker, List<Integer> descriptors, UdpPortHandler handler) {
+        return BoundUdpPort.adopt(worker, descriptors, handler, LocalAddresses::of);
     }
 
     /** A link to {@code peer}. Threading: the worker. Errors: {@link IOException} when it cannot be opened. */

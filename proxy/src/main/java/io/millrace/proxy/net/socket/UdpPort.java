@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.socket;
 
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 
@@ -17,6 +18,12 @@ public abstract class UdpPort {
 
     /** Begins to receive. Threading: any. */
     public abstract void start();
+
+    /** Leaves datagrams in the kernel, until {@link #start}. */
+    public abstract void pause();
+
+    /** The file descriptors, for a successor: that of the bound address first. Needs epoll. Threading: any. */
+    public abstract List<Integer> descriptors();
 
     /**
      * Whether a datagram tells of an address of this machine that may have no socket yet, as after one has moved here: where a wildcard is

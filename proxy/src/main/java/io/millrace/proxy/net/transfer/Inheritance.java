@@ -17,6 +17,7 @@ public final class Inheritance {
     private final Map<String, List<TransferMessage>> byKind = new HashMap<>();
     private final List<Runnable> starts = new ArrayList<>();
     private final List<Runnable> afterRelease = new ArrayList<>();
+    private InheritedSockets sockets = new InheritedSockets(List.of());
     private boolean waiting;
     private boolean shared;
 
@@ -34,7 +35,12 @@ public final class Inheritance {
                 .byKind
                 .computeIfAbsent(message.kind(), kind -> new ArrayList<>())
                 .add(message));
+        inheritance.sockets = new InheritedSockets(inheritance.take(InheritedSockets.KIND));
         return inheritance;
+    }
+
+    public InheritedSockets sockets() {
+        return sockets;
     }
 
     /** Whether the predecessor still serves, so that this node must not take clients or change anything outside itself. */
@@ -97,5 +103,6 @@ public final class Inheritance {
     public synchronized void discard() {
         byKind.values().forEach(messages -> messages.forEach(TransferMessage::discard));
         byKind.clear();
+        sockets.discard();
     }
 }

@@ -15,6 +15,9 @@ public interface UpgradePart {
     /** Sends what the successor needs for its start, which finds it in its {@link Inheritance}. Changes nothing. */
     default void offer(TransferSink successor) throws IOException {}
 
+    /** In the successor, once it has started: tells the old process what it has taken. That goes to {@link #receive} there. */
+    default void reply(TransferSink predecessor) throws IOException {}
+
     /** Sends further state, which the successor's parts {@link #receive} once it has started. Clients are served meanwhile. */
     default void copy(TransferSink successor) throws IOException {}
 
@@ -31,7 +34,7 @@ public interface UpgradePart {
     default void whileDraining(TransferSink successor) throws IOException {}
 
     /**
-     * In the successor: takes a message of the steps after the offer. Descriptors that it does not take are closed.
+     * Takes a message of the other process after the offer. Descriptors that it does not take are closed.
      *
      * @return false if the message is for another part
      */

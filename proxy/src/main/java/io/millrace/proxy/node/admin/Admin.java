@@ -1,5 +1,12 @@
 package io.millrace.proxy.node.admin;
 
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.socket.FreeBind;
+import java.util.List;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.NioDescriptors;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
@@ -38,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: any thread but a worker; one at a time.
  */
-public final class Admin implements AutoCloseable {
+public final class Admin implements AutoCloseable, UpgradePart {
 
     /**
      * What the names of its threads begin with, for who wants to lower their priority. The one that reloads is not among them: it starts threads that
@@ -49,6 +56,7 @@ public final class Admin implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
     private static final int BACKLOG = 128;
 
+    private final Inheritance inheritance;
     private Door door;
     private SideLoop loop;
     private AdminServer server;
@@ -61,10 +69,12 @@ public final class Admin implements AutoCloseable {
      * The bound socket and who may pass.
      *
      * @param tokens null for none
+     * @param socket null while a predecessor's socket covers the address
      */
     private record Door(AdminConfig config, Tokens tokens, ServerSocketChannel socket) {}
 
-    private Admin(Door door) {
+    private Admin(Door door, Inheritance inheritance) {
+        this.inheritance = inheritance;
         this.door = door;
     }
 
@@ -74,8 +84,13 @@ public final class Admin implements AutoCloseable {
      * <p>Errors: {@link NodeStartException} with the problems of the files it names, or since the address cannot be bound.
      */
     public static Admin open(Config config) throws NodeStartException {
+        return open(config, Inheritance.none());
+    }
+
+    /** The same for the successor in an upgrade, which accepts nothing before {@link Inheritance#serve}. */
+    public static Admin open(Config config, Inheritance inheritance) throws NodeStartException {
         try {
-            return new Admin(doorOrNull(config, null));
+            return new Admin(doorOrNull(config, null, inheritance.sockets()), inheritance);
         } catch (ConfigChangeException refused) {
             throw new NodeStartException(refused);
         }
@@ -92,7 +107,8 @@ public final class Admin implements AutoCloseable {
         return admin.tokenFile() == null ? null : Tokens.loadOrNull(admin.tokenFile(), loading);
     }
 
-    private static Door doorOrNull(Config config, Door before) throws ConfigChangeException {
+    private static Door doorOrNull(Config config, Door before, InheritedSockets inherited)
+            throws ConfigChangeException {
         AdminConfig admin = config.admin();
         if (admin == null) {
             return null;
@@ -103,17 +119,43 @@ public final class Admin implements AutoCloseable {
             throw new ConfigChangeException(loading.problems());
         }
         loading.warnings().forEach(LOG::warn);
-        boolean stays = before != null && before.config().bind().equals(admin.bind());
-        return new Door(admin, tokens, stays ? before.socket() : bind(admin.bind(), before));
+        boolean stays = before != null && before.socket() != null && before.config().bind().equals(admin.bind());
+        return new Door(admin, tokens, stays ? before.socket() : socketOrNull(admin.bind(), before, inherited));
+    }
+
+    private static ServerSocketChannel socketOrNull(InetSocketAddress address, Door before, InheritedSockets inherited)
+            throws ConfigChangeException {
+        InetSocketAddress offeredAt = inherited.bound(key(address));
+        try {
+            if (offeredAt != null) {
+                return NioDescriptors.adopt(inherited.take(key(address)).get(0).get(0), offeredAt);
+            }
+            if (inherited.covers(false, address)) {
+                FreeBind.checkLocal(address.getAddress(), false);
+                return null;
+            }
+            boolean ours = before != null && before.socket() != null && overlap(address, addressOf(before));
+            if (!ours && !inherited.overlaps(false, address)) {
+                Sockets.requireUnused(address);
+            }
+            return bind(address);
+        } catch (IOException taken) {
+            throw new ConfigChangeException(cannotBind(address, taken));
+        }
+    }
+
+    private static String key(InetSocketAddress configured) {
+        return InheritedSockets.key("admin", configured);
+    }
+
+    private static String cannotBind(InetSocketAddress address, IOException cause) {
+        return "admin: cannot bind " + IpLiteral.textWithPort(address) + ": " + cause.getMessage();
     }
 
     /** Beside the socket in force, which may overlap with it, as 0.0.0.0 does with 127.0.0.1: until all is well, both are there. */
-    private static ServerSocketChannel bind(InetSocketAddress address, Door beforeOrNull) throws ConfigChangeException {
+    private static ServerSocketChannel bind(InetSocketAddress address) throws IOException {
         ServerSocketChannel socket = null;
         try {
-            if (beforeOrNull == null || !overlap(address, addressOf(beforeOrNull))) {
-                Sockets.requireUnused(address);
-            }
             socket = ServerSocketChannel.open();
             socket.configureBlocking(false);
             socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
@@ -121,8 +163,7 @@ public final class Admin implements AutoCloseable {
             return socket.bind(address, BACKLOG);
         } catch (IOException taken) {
             closeQuietly(socket);
-            throw new ConfigChangeException(
-                    "admin: cannot bind " + IpLiteral.textWithPort(address) + ": " + taken.getMessage());
+            throw taken;
         }
     }
 
@@ -179,12 +220,25 @@ public final class Admin implements AutoCloseable {
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
                 unsent);
         if (door != null) {
-            serve();
+            server = new AdminServer(crew, service.routes(), access());
+            inheritance.onceServing(this::listen);
         }
     }
 
-    private void serve() {
-        server = new AdminServer(crew, service.routes(), access());
+    private synchronized void listen() {
+        if (server == null) {
+            return;
+        }
+        InetSocketAddress address = door.config().bind();
+        try {
+            if (door.socket() == null) {
+                door = new Door(door.config(), door.tokens(), bind(address));
+            }
+        } catch (IOException taken) {
+            LOG.error("{}", cannotBind(address, taken));
+            return;
+        }
+        server.access(access());
         server.listen(door.socket());
         LOG.info("admin on {}", IpLiteral.textWithPort(address()));
     }
@@ -196,7 +250,7 @@ public final class Admin implements AutoCloseable {
     /** Where it listens; null where there is none. */
     public synchronized InetSocketAddress address() {
         try {
-            return door == null ? null : addressOf(door);
+            return door == null || door.socket() == null ? null : addressOf(door);
         } catch (IOException closed) {
             return null;
         }
@@ -205,7 +259,7 @@ public final class Admin implements AutoCloseable {
     /** Puts a configuration in force together with all the rest of it: both or neither. */
     private synchronized void reload(Config next, Reloads.Swap rest) throws Exception {
         Door before = door;
-        Door after = doorOrNull(next, before);
+        Door after = doorOrNull(next, before, inheritance.sockets());
         boolean stays = before != null && after != null && before.socket() == after.socket();
         try {
             rest.to(next);
@@ -222,8 +276,41 @@ public final class Admin implements AutoCloseable {
         } else {
             stopServing();
             if (after != null) {
-                serve();
+                server = new AdminServer(crew, service.routes(), access());
+                listen();
             }
+        }
+    }
+
+    @Override
+    public synchronized void offer(TransferSink successor) throws IOException {
+        if (server != null && door.socket() != null) {
+            server.beginUpgrade();
+            List<Integer> descriptor = List.of(NioDescriptors.of(door.socket()));
+            successor.send(InheritedSockets.offer(key(door.config().bind()), false, addressOf(door), descriptor));
+        }
+    }
+
+    @Override
+    public synchronized void pause(TransferSink successor) throws IOException {
+        if (server != null && door.socket() != null) {
+            service.reporter().freezeReadiness(true);
+            server.pause();
+        }
+    }
+
+    @Override
+    public synchronized void resume() {
+        if (server != null) {
+            service.reporter().freezeReadiness(false);
+            server.resume();
+        }
+    }
+
+    @Override
+    public synchronized void release(TransferSink successor) {
+        if (server != null) {
+            server.release();
         }
     }
 

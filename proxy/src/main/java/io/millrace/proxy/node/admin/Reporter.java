@@ -73,6 +73,7 @@ public final class Reporter {
 
     private final Node node;
     private final Reloads reloads;
+    private volatile List<String> frozenReasons;
     private final RecentFailures failures = new RecentFailures();
     private final long startedNanos = NanoClock.now();
 
@@ -149,6 +150,20 @@ public final class Reporter {
 
     /** Ready only if all of {@code pools} can serve too. Waits for no other thread. */
     public ReadyReport ready(List<Pool> pools) {
+        List<String> frozen = frozenReasons;
+        List<String> reasons = frozen == null ? nodeReasons() : new ArrayList<>(frozen);
+        pools.stream()
+                .filter(pool -> !pool.canServe())
+                .forEach(pool -> reasons.add("pool " + pool.name() + " has no healthy endpoint in service"));
+        return ReadyReport.of(reasons);
+    }
+
+    /** The old process of an upgrade leaves its cluster and stops, but the node stays as ready as it was. */
+    void freezeReadiness(boolean frozen) {
+        frozenReasons = frozen ? nodeReasons() : null;
+    }
+
+    private List<String> nodeReasons() {
         List<String> reasons = new ArrayList<>();
         if (node.stage() != Node.Stage.SERVING) {
             reasons.add(node.stage().name().toLowerCase(Locale.ROOT));
@@ -162,10 +177,7 @@ public final class Reporter {
         if (problem != null) {
             reasons.add(problem);
         }
-        pools.stream()
-                .filter(pool -> !pool.canServe())
-                .forEach(pool -> reasons.add("pool " + pool.name() + " has no healthy endpoint in service"));
-        return ReadyReport.of(reasons);
+        return reasons;
     }
 
     private static ListenerReport listener(BoundListener bound, NodeFigures figures) {

@@ -238,6 +238,10 @@ public final class Service {
         return Answer.json(new HealthReport(true));
     }
 
+    Reporter reporter() {
+        return reporter;
+    }
+
     private Answer ready(Call call) throws Problem {
         // A starting node has no pools yet.
         boolean starting = node.stage() == Node.Stage.STARTING;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import java.util.List;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.AcceptListener;
@@ -31,6 +32,9 @@ final class Acceptor implements AcceptListener, Door {
     private ListeningSocket socket;
     private boolean pausedBefore;
 
+    /** Whether the socket is left to a successor. */
+    private boolean yielding;
+
     Acceptor(BoundSocket owner, Worker worker) {
         this.owner = owner;
         this.worker = worker;
@@ -39,6 +43,27 @@ final class Acceptor implements AcceptListener, Door {
     @Override
     public void bind(InetSocketAddress address) throws IOException {
         socket = Sockets.bind(worker, address, BACKLOG, this);
+    }
+
+    @Override
+    public void adopt(List<Integer> descriptors) {
+        socket = Sockets.adopt(worker, descriptors.get(0), BACKLOG, this);
+    }
+
+    @Override
+    public List<Integer> descriptors() {
+        return List.of(socket.descriptor());
+    }
+
+    @Override
+    public void pause() {
+        yielding = true;
+        socket.accepting(false);
+    }
+
+    @Override
+    public Worker worker() {
+        return worker;
     }
 
     @Override
@@ -53,11 +78,14 @@ final class Acceptor implements AcceptListener, Door {
 
     @Override
     public void start() {
-        worker.execute(this::resume);
+        worker.execute(() -> {
+            yielding = false;
+            resume();
+        });
     }
 
     private void resume() {
-        socket.accepting(true);
+        socket.accepting(!yielding);
     }
 
     /** A connection lives on without the socket that accepted it. */

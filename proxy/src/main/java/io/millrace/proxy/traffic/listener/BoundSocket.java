@@ -1,5 +1,10 @@
 package io.millrace.proxy.traffic.listener;
 
+import org.slf4j.LoggerFactory;
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.Inheritance;
+import org.slf4j.Logger;
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.Protocol;
@@ -33,44 +38,85 @@ public final class BoundSocket {
     /** Between two looks at the addresses of the machine, which ask the kernel about each of its networks. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final InetSocketAddress configured;
-    private final AtomicLong lookedNanos = new AtomicLong(NanoClock.now() - LOOK_NANOS);
-    private boolean closed;
-    private final List<Door> doors = new ArrayList<>();
-    private volatile Listener listener;
+    private static final Logger LOG = LoggerFactory.getLogger(BoundSocket.class);
 
-    private BoundSocket(InetSocketAddress configured, Listener listener) {
+    private final Workers workers;
+    private final String key;
+    private final InetSocketAddress configured;
+    private final Inheritance inheritance;
+    private final AtomicLong lookedNanos = new AtomicLong(NanoClock.now() - LOOK_NANOS);
+    private final List<Door> doors = new ArrayList<>();
+    private volatile InetSocketAddress bound;
+    private volatile Listener listener;
+    private TcpKeepalive keepalive;
+    private boolean besidePredecessor;
+    private boolean started;
+    private boolean closed;
+
+    /** While a successor has copies of the sockets, none is added or closed. */
+    private boolean offered;
+
+    private BoundSocket(
+            Workers workers, String key, InetSocketAddress configured, Listener listener, Inheritance inheritance) {
+        this.workers = workers;
+        this.key = key;
         this.configured = configured;
+        this.bound = configured;
         this.listener = listener;
+        this.inheritance = inheritance;
     }
 
     /**
-     * Binds {@code address} on every worker. Connections wait in the kernel until {@link #startAccepting}.
+     * Binds {@code address} on every worker, unless a predecessor still serves its clients. Connections wait in the kernel until
+     * {@link #startAccepting}.
      *
      * <p>Errors: {@link BindException} when it is in use or not ours; nothing stays bound then.
      *
+     * @param key of its sockets in an upgrade
      * @param portIsOurs whether this process listens on the port already, on another address; [::] and 0.0.0.0 overlap
      * @param virtual whether the address may be on another node for now
      */
     public static BoundSocket open(
-            Workers workers, InetSocketAddress address, boolean portIsOurs, boolean virtual, Listener listener)
+            Workers workers,
+            String key,
+            InetSocketAddress address,
+            boolean portIsOurs,
+            boolean virtual,
+            Listener listener,
+            Inheritance inheritance)
             throws BindException {
-        BoundSocket socket = new BoundSocket(address, listener);
+        BoundSocket socket = new BoundSocket(workers, key, address, listener, inheritance);
+        InheritedSockets inherited = inheritance.sockets();
+        InetSocketAddress offeredAt = inherited.bound(key);
+        if (offeredAt != null) {
+            socket.bound = offeredAt;
+            return socket;
+        }
         try {
             boolean local = FreeBind.checkLocal(address.getAddress(), virtual);
-            if (local && address.getPort() != 0 && !portIsOurs) {
+            if (inherited.covers(socket.datagrams(), address)) {
+                return socket;
+            }
+            socket.besidePredecessor = inherited.overlaps(socket.datagrams(), address);
+            if (local && address.getPort() != 0 && !portIsOurs && !socket.besidePredecessor) {
                 socket.requireUnused(address);
             }
-            InetSocketAddress bound = address;
-            for (Worker worker : workers.all()) {
-                bound = socket.bindOn(worker, bound);
-            }
+            socket.bindRemainingWorkers();
             return socket;
         } catch (Exception e) {
             socket.close();
-            throw new BindException("listener " + listener.name() + ": cannot bind "
-                    + address.getAddress().getHostAddress() + " port " + address.getPort() + ": " + reason(e));
+            throw new BindException(socket.cannotBind(e));
         }
+    }
+
+    private String cannotBind(Exception cause) {
+        return "listener " + listener.name() + ": cannot bind " + configured.getAddress().getHostAddress() + " port "
+                + configured.getPort() + ": " + reason(cause);
+    }
+
+    /** Whether it is a wildcard, bound while a predecessor still serves single addresses on the port. */
+    boolean besidePredecessor() {
+        return besidePredecessor;
     }
 
     /** As {@link Sockets#requireUnused}, for datagrams too. */
@@ -89,11 +135,19 @@ public final class BoundSocket {
         return ipv6 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
     }
 
-    private InetSocketAddress bindOn(Worker worker, InetSocketAddress address) throws IOException {
-        Door door = datagrams() ? new DatagramDoor(this, worker) : new Acceptor(this, worker);
-        door.bind(address);
-        doors.add(door);
-        return door.address();
+    private void bindRemainingWorkers() throws IOException {
+        while (doors.size() < workers.count()) {
+            Door door = nextDoor();
+            door.bind(bound);
+            doors.add(door);
+            bound = door.address();
+        }
+    }
+
+    /** A predecessor with more workers leaves more doors than there are workers. */
+    private Door nextDoor() {
+        Worker worker = workers.all().get(doors.size() % workers.count());
+        return datagrams() ? new DatagramDoor(this, worker) : new Acceptor(this, worker);
     }
 
     private static String reason(Throwable failure) {
@@ -121,7 +175,7 @@ public final class BoundSocket {
 
     /** The address in use. */
     public InetSocketAddress bound() {
-        return doors.get(0).address();
+        return bound;
     }
 
     /** Gives all later connections and flows to {@code next}. Flows of the listener before end. */
@@ -137,11 +191,62 @@ public final class BoundSocket {
     }
 
     /** Sets TCP keepalive for the connections that arrive from now on. */
-    public void keepAlive(TcpKeepalive keepalive) {
-        doors.forEach(door -> door.keepAlive(keepalive));
+    public void keepAlive(TcpKeepalive next) {
+        keepalive = next;
+        doors.forEach(door -> door.keepAlive(next));
     }
 
+    /** In a successor, takes over the predecessor's sockets now, and accepts once the node serves. */
     public void startAccepting() {
+        if (started) {
+            return;
+        }
+        started = true;
+        for (List<Integer> descriptors : inheritance.sockets().take(key)) {
+            Door door = nextDoor();
+            door.adopt(descriptors);
+            doors.add(door);
+        }
+        inheritance.onceServing(this::serve);
+    }
+
+    private synchronized void serve() {
+        if (closed) {
+            return;
+        }
+        try {
+            // Another UDP socket would make the kernel send clients to workers that do not have their flows.
+            if (!datagrams() || doors.isEmpty()) {
+                bindRemainingWorkers();
+            }
+        } catch (IOException e) {
+            LOG.error("{}", cannotBind(e));
+        }
+        keepAlive(keepalive);
+        doors.forEach(besidePredecessor && datagrams() ? Door::followAddresses : Door::start);
+    }
+
+    /** Identifies its sockets in an upgrade. */
+    public String key() {
+        return key;
+    }
+
+    /** Sends the sockets of all workers to a successor. */
+    public synchronized void offer(TransferSink successor) throws IOException {
+        offered = true;
+        for (Door door : doors) {
+            successor.send(InheritedSockets.offer(key, datagrams(), bound, door.descriptors()));
+        }
+    }
+
+    /** Leaves new connections and datagrams in the kernel, also when it is closed afterwards. Threading: that worker. */
+    public void pause(Worker worker) {
+        doors.stream().filter(door -> door.worker() == worker).forEach(Door::pause);
+    }
+
+    /** Undoes {@link #offer} and {@link #pause}. */
+    public synchronized void resume() {
+        offered = false;
         doors.forEach(Door::start);
     }
 
@@ -162,7 +267,7 @@ public final class BoundSocket {
     }
 
     private synchronized void followAddresses() {
-        if (!closed) {
+        if (!closed && !offered) {
             doors.forEach(Door::followAddresses);
         }
     }

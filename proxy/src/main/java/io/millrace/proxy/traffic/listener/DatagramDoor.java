@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import java.util.List;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpPort;
@@ -26,7 +27,29 @@ final class DatagramDoor implements Door, UdpPortHandler {
 
     @Override
     public void bind(InetSocketAddress address) throws IOException {
-        port = Sockets.bindUdp(worker, address, this);
+        port = owner.besidePredecessor()
+                ? Sockets.bindUdpAlone(worker, address, this)
+                : Sockets.bindUdp(worker, address, this);
+    }
+
+    @Override
+    public void adopt(List<Integer> descriptors) {
+        port = Sockets.adoptUdp(worker, descriptors, this);
+    }
+
+    @Override
+    public List<Integer> descriptors() {
+        return port.descriptors();
+    }
+
+    @Override
+    public void pause() {
+        port.pause();
+    }
+
+    @Override
+    public Worker worker() {
+        return worker;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.net.loop.Worker;
+import java.util.List;
 import io.millrace.proxy.config.TcpKeepalive;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -9,6 +11,17 @@ interface Door {
 
     /** Binds, and waits until that is done. Nothing comes in yet. */
     void bind(InetSocketAddress address) throws IOException;
+
+    /** Instead of {@link #bind}: takes over the {@link #descriptors} of a predecessor's door. */
+    void adopt(List<Integer> descriptors);
+
+    /** The file descriptors, for a successor. */
+    List<Integer> descriptors();
+
+    Worker worker();
+
+    /** Leaves what comes in the kernel, until {@link #start}. Threading: its worker. */
+    void pause();
 
     /** The bound address. */
     InetSocketAddress address();

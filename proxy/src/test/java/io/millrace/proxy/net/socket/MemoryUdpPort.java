@@ -22,6 +22,14 @@ public final class MemoryUdpPort extends UdpPort {
     }
 
     @Override
+    public void pause() {}
+
+    @Override
+    public List<Integer> descriptors() {
+        return List.of();
+    }
+
+    @Override
     public InetSocketAddress address() {
         return new InetSocketAddress("192.0.2.1", 53);
     }

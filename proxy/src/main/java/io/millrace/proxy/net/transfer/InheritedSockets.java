@@ -1,0 +1,126 @@
+package io.millrace.proxy.net.transfer;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.io.IOException;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.NullMarked;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+
+/**
+ * The listening sockets that a predecessor has offered, by key. A key names the protocol and the configured address.
+ *
+ * <p>Threading: any thread but a worker.
+ */
+@NullMarked
+public final class InheritedSockets {
+
+    static final String KIND = "listening-socket";
+
+    /** @param groups one message for each worker's or thread's sockets; empty once they are taken */
+    private record Offer(boolean datagrams, InetSocketAddress bound, List<TransferMessage> groups) {}
+
+    private final Map<String, Offer> offers = new HashMap<>();
+
+    InheritedSockets(List<TransferMessage> messages) {
+        for (TransferMessage message : messages) {
+            try {
+                DataInput body = message.body();
+                String key = body.readUTF();
+                Offer offer = new Offer(body.readBoolean(), readAddress(body), new ArrayList<>());
+                offers.computeIfAbsent(key, unused -> offer).groups().add(message);
+            } catch (IOException e) {
+                throw new UncheckedIOException("a listening socket of the predecessor has no valid address", e);
+            }
+        }
+    }
+
+    /** Later releases must form the same key. */
+    public static String key(String protocol, InetSocketAddress configured) {
+        return protocol + " " + configured.getAddress().getHostAddress() + " " + configured.getPort();
+    }
+
+    /** The message for one worker's sockets on an address. */
+    public static TransferMessage offer(
+            String key, boolean datagrams, InetSocketAddress bound, List<Integer> descriptors) {
+        return TransferMessage.of(KIND, descriptors, out -> {
+            out.writeUTF(key);
+            out.writeBoolean(datagrams);
+            writeAddress(out, bound);
+        });
+    }
+
+    public static void writeAddress(DataOutput out, InetSocketAddress address) throws IOException {
+        byte[] bytes = address.getAddress().getAddress();
+        out.writeByte(bytes.length);
+        out.write(bytes);
+        out.writeInt(address.getAddress() instanceof Inet6Address ipv6 ? ipv6.getScopeId() : 0);
+        out.writeShort(address.getPort());
+    }
+
+    public static InetSocketAddress readAddress(DataInput in) throws IOException {
+        byte[] bytes = new byte[in.readUnsignedByte()];
+        in.readFully(bytes);
+        int scope = in.readInt();
+        InetAddress address = scope == 0 ? InetAddress.getByAddress(bytes) : Inet6Address.getByAddress(null, bytes, scope);
+        return new InetSocketAddress(address, in.readUnsignedShort());
+    }
+
+    /** The address that the sockets of {@code key} are bound to; null if there are none. */
+    public synchronized @Nullable InetSocketAddress bound(String key) {
+        Offer offer = offers.get(key);
+        return offer == null ? null : offer.bound();
+    }
+
+    /** Makes the caller the owner of the descriptors of {@code key}, in the groups and order in which they were sent. */
+    public synchronized List<List<Integer>> take(String key) {
+        Offer offer = offers.get(key);
+        List<List<Integer>> taken = new ArrayList<>();
+        if (offer != null) {
+            offer.groups().forEach(message -> taken.add(message.takeDescriptors()));
+            offer.groups().clear();
+        }
+        return taken;
+    }
+
+    /** Whether a probe for other programs on {@code address} would find the predecessor. */
+    public synchronized boolean overlaps(boolean datagrams, InetSocketAddress address) {
+        return onPort(datagrams, address)
+                .anyMatch(bound -> includes(bound, address.getAddress()) || includes(address.getAddress(), bound));
+    }
+
+    /**
+     * Whether a new socket on {@code address} would take clients away from the predecessor. It must then not be bound
+     * before this node serves. No other program can hold such an address.
+     */
+    public synchronized boolean covers(boolean datagrams, InetSocketAddress address) {
+        return onPort(datagrams, address).anyMatch(bound -> includes(bound, address.getAddress()));
+    }
+
+    private Stream<InetAddress> onPort(boolean datagrams, InetSocketAddress address) {
+        return offers.values().stream()
+                .filter(offer -> offer.datagrams() == datagrams && offer.bound().getPort() == address.getPort())
+                .map(offer -> offer.bound().getAddress());
+    }
+
+    /** [::] includes IPv4. */
+    private static boolean includes(InetAddress wide, InetAddress narrow) {
+        return wide.equals(narrow)
+                || (wide.isAnyLocalAddress() && (wide instanceof Inet6Address || narrow instanceof Inet4Address));
+    }
+
+    /** Closes the descriptors that were not taken, and forgets the predecessor. */
+    synchronized void discard() {
+        offers.values().forEach(offer -> offer.groups().forEach(TransferMessage::discard));
+        offers.clear();
+    }
+}
