@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.name;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,5 +150,12 @@ final class NameMemory {
 
     KnownName known() {
         return new KnownName(addresses, trouble, troubleSinceNanos);
+    }
+
+    /** Starts from the addresses that another process knew. */
+    void inherit(List<InetAddress> known) {
+        addresses = List.copyOf(known);
+        ipv4 = known.stream().filter(Inet4Address.class::isInstance).toList();
+        ipv6 = known.stream().filter(address -> !(address instanceof Inet4Address)).toList();
     }
 }

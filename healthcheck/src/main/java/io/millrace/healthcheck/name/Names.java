@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.name;
 
+import java.net.InetAddress;
 import io.millrace.healthcheck.probe.Wire;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -66,6 +67,7 @@ public final class Names {
     private final Map<String, Asked> asked = new HashMap<>();
     private final Deque<Asked> waiting = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
+    private final Map<String, List<InetAddress>> inherited = new HashMap<>();
     private Inquiry inquiry;
     private int underWay;
     private boolean gathering;
@@ -117,6 +119,12 @@ public final class Names {
     public void refresh(Set<String> names) {
         Set<String> wanted = Set.copyOf(names);
         wire.loop().execute(() -> wanted.forEach(name -> askEarly(asked.get(name))));
+    }
+
+    /** Gives the new names of the next {@link #apply} addresses to keep if their lookups fail. */
+    public void inherit(Map<String, List<InetAddress>> addresses) {
+        Map<String, List<InetAddress>> copy = Map.copyOf(addresses);
+        wire.loop().execute(() -> inherited.putAll(copy));
     }
 
     private void askEarly(Asked name) {
@@ -177,10 +185,12 @@ public final class Names {
         for (String name : wanted) {
             if (!asked.containsKey(name)) {
                 Asked added = new Asked(name);
+                added.memory.inherit(inherited.getOrDefault(name, List.of()));
                 asked.put(name, added);
                 ask(added);
             }
         }
+        inherited.clear();
         publish();
     }
 

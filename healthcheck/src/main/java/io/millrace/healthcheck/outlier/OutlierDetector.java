@@ -441,4 +441,35 @@ public final class OutlierDetector {
     List<String> heldBack() {
         return List.copyOf(heldBack);
     }
+
+    /** The ejections of endpoints and zones that have not ended. */
+    public List<OngoingEjection> ongoing() {
+        List<OngoingEjection> all = new ArrayList<>();
+        outAlone.forEach(each -> all.add(OngoingEjection.of(each.name, each.zone.name, each.ejectedFor(), each.term)));
+        roster.zones().stream()
+                .filter(zone -> zone.term.out())
+                .forEach(zone -> all.add(OngoingEjection.of("", zone.name, zone.markedFor(), zone.term)));
+        return all;
+    }
+
+    /** Continues an ejection of another detector, unless its endpoint or zone is not here or ejection is off. */
+    public List<Decision> resume(OngoingEjection ejection) {
+        for (ZoneStanding zone : roster.zones()) {
+            if (policy == null || !zone.name.equals(ejection.zone())) {
+                continue;
+            }
+            if (ejection.member().isEmpty()) {
+                zone.resume(ejection);
+                return List.of(decision(Kind.ZONE_MARKED, -1, zone, zone.markedFor(), zone.term));
+            }
+            for (Standing each : zone.members) {
+                if (each.name.equals(ejection.member()) && !each.term.out()) {
+                    each.resume(ejection);
+                    outAlone.add(each);
+                    return List.of(decision(Kind.EJECTED, each.index, zone, each.ejectedFor(), each.term));
+                }
+            }
+        }
+        return List.of();
+    }
 }

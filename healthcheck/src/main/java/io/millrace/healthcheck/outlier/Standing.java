@@ -123,4 +123,9 @@ final class Standing {
         gatewayFailuresBefore = traffic.gatewayFailures();
         slowness.forget();
     }
+
+    void resume(OngoingEjection ejection) {
+        term.resume(ejection);
+        ejectedFor = ejection.evidence();
+    }
 }

@@ -72,4 +72,11 @@ final class Term {
         times--;
         end(nowNanos);
     }
+
+    void resume(OngoingEjection ejection) {
+        out = true;
+        times = ejection.times();
+        beganNanos = ejection.beganNanos();
+        lastingNanos = ejection.lastingNanos();
+    }
 }

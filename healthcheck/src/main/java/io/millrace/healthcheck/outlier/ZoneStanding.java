@@ -118,4 +118,9 @@ final class ZoneStanding {
                 .count();
         return cured > 0 && cured * 2 >= members.size();
     }
+
+    void resume(OngoingEjection ejection) {
+        term.resume(ejection);
+        markedFor = ejection.evidence();
+    }
 }

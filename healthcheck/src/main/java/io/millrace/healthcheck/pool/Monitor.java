@@ -132,6 +132,19 @@ public final class Monitor {
         });
     }
 
+    /** What it knows of each pool, by name. It waits for the loop. */
+    public Map<String, PoolMemory> memories() {
+        return stopped ? Map.of() : onLoop(() -> watch.memories(nanoClock.getAsLong()));
+    }
+
+    /**
+     * Has the next {@link #apply} start from earlier {@link #memories}. A member without a verdict gets the remembered one, which its
+     * checks then confirm or change as usual. A new pool also continues its ejections and failbacks.
+     */
+    public void inherit(Map<String, PoolMemory> memories) {
+        change(nowNanos -> watch.inherit(Map.copyOf(memories)));
+    }
+
     /** Runs {@code work} on the loop and waits for it. After {@link #stop} it returns {@code otherwise}. */
     public <T> T withLinks(Function<LinkMonitor, T> work, T otherwise) {
         return stopped ? otherwise : onLoop(() -> work.apply(links));

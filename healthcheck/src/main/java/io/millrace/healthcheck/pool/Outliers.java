@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.Decision;
@@ -113,5 +114,15 @@ final class Outliers {
         Ejection ejection = detector.ejection(member.index());
         member.judge(ejection, ejection == Ejection.NONE ? "" : words);
         member.judgeForOnePath(detector.ejectedForOnePath(member.index()));
+    }
+
+    List<OngoingEjection> ongoing() {
+        return detector.ongoing();
+    }
+
+    void resume(List<OngoingEjection> ejections, long nowNanos) {
+        ejections.stream()
+                .filter(each -> nowNanos - each.beganNanos() < each.lastingNanos())
+                .forEach(each -> carryOver(detector.resume(each), nowNanos));
     }
 }

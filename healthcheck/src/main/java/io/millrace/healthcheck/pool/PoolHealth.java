@@ -292,6 +292,28 @@ public final class PoolHealth {
         news = true;
     }
 
+    PoolMemory memory(long nowNanos) {
+        Map<String, PoolMemory.KnownMember> known = new HashMap<>();
+        members.forEach(member -> known.put(
+                member.plan().name(),
+                new PoolMemory.KnownMember(member.health(), member.plan().tier())));
+        return new PoolMemory(nowNanos, known, outliers.ongoing(), failbacks(nowNanos));
+    }
+
+    /** See {@link Monitor#inherit}. Call it before the members' checks begin. */
+    void inherit(PoolMemory memory, long nowNanos) {
+        for (Member member : members) {
+            PoolMemory.KnownMember known = memory.members().get(member.plan().name());
+            if (known != null && checkOrNull(member) != null && member.health() == Health.UNKNOWN) {
+                inherit(member, known.health(), "known already", nowNanos);
+            }
+        }
+        if (routing == null) {
+            outliers.resume(memory.ejections(), nowNanos);
+            restartGate.restart(memory.failbacksOf(plan), memory.atNanos());
+        }
+    }
+
     /** See {@link Monitor#confirm}. */
     boolean confirm(boolean wanted, long nowNanos) {
         return confirmation.ask(wanted, members, this::suspect, nowNanos);

@@ -44,6 +44,7 @@ final class Watch {
     private final Map<String, Holds> holds = new HashMap<>();
     private Consumer<FailbackHold> holdListener;
     private InjectedFailure drill;
+    private Map<String, PoolMemory> inherited = Map.of();
     private Map<String, Entry> entries = new LinkedHashMap<>();
     private Map<Check, List<Ref>> byCheck = Map.of();
     private Map<Traffic, Ref> byTraffic = Map.of();
@@ -102,6 +103,17 @@ final class Watch {
 
     void apply(List<WatchedPool> pools, long nowNanos) {
         apply(pools, List.of(), nowNanos);
+        inherited = Map.of();
+    }
+
+    void inherit(Map<String, PoolMemory> memories) {
+        inherited = memories;
+    }
+
+    Map<String, PoolMemory> memories(long nowNanos) {
+        Map<String, PoolMemory> memories = new HashMap<>();
+        entries.forEach((name, entry) -> memories.put(name, entry.pool.memory(nowNanos)));
+        return memories;
     }
 
     /** Takes over what an operator says, at least one thing: all or nothing. Returns false when too much was said already. */
@@ -258,6 +270,9 @@ final class Watch {
             }
         } else {
             entry.pool.apply(plan, why, nowNanos);
+        }
+        if (inherited.containsKey(plan.name())) {
+            entry.pool.inherit(inherited.get(plan.name()), nowNanos);
         }
         return entry;
     }

@@ -1,0 +1,45 @@
+package io.millrace.healthcheck.pool;
+
+import io.millrace.healthcheck.outlier.OngoingEjection;
+import io.millrace.healthcheck.tier.FailbackProgress;
+import java.util.HashSet;
+import org.jspecify.annotations.NullMarked;
+import java.util.List;
+import io.millrace.healthcheck.Health;
+import java.util.Set;
+import java.util.Map;
+
+/**
+ * What a {@link Monitor} knows of one pool, for a monitor that continues its work on the same monotonic clock.
+ *
+ * @param atNanos when it was so
+ * @param members by name
+ */
+@NullMarked
+public record PoolMemory(
+        long atNanos,
+        Map<String, KnownMember> members,
+        List<OngoingEjection> ejections,
+        List<FailbackProgress> failbacks) {
+
+    /** The verdict of a member's checks, and the tier that it was in. */
+    public record KnownMember(Health health, int tier) {}
+
+    public PoolMemory {
+        members = Map.copyOf(members);
+        ejections = List.copyOf(ejections);
+        failbacks = List.copyOf(failbacks);
+    }
+
+    /** The failbacks of the tiers that still have one of their members. A promoted zone inherits no hold-down. */
+    List<FailbackProgress> failbacksOf(PoolPlan plan) {
+        Set<Integer> kept = new HashSet<>();
+        for (MemberPlan member : plan.members()) {
+            KnownMember known = members.get(member.name());
+            if (known != null && known.tier() == member.tier()) {
+                kept.add(member.tier());
+            }
+        }
+        return failbacks.stream().filter(each -> kept.contains(each.tier())).toList();
+    }
+}
