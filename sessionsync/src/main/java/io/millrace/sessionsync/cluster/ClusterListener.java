@@ -19,6 +19,11 @@ public interface ClusterListener {
     /** Frames to a member take another path from now on. Those on the old one may be lost. */
     default void onPathChanged(Member member) {}
 
+    /** Whether the member of this name has announced that another process takes its place in a moment. */
+    default boolean awaitsSuccessor(String name) {
+        return false;
+    }
+
     /** A frame came from a member that the engine has authenticated. The bytes are read before this returns. */
     void onFrame(Member from, byte[] bytes, int offset, int length, long nowNanos, long wallMillis);
 }

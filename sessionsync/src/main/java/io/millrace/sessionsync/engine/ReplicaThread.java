@@ -1,5 +1,7 @@
 package io.millrace.sessionsync.engine;
 
+import java.io.IOException;
+import io.millrace.sessionsync.replicate.SessionTransfer;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.gossip.Router;
 import io.millrace.sessionsync.replicate.Replica;
@@ -135,6 +137,36 @@ public final class ReplicaThread implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** One step of a transfer. */
+    public interface TransferStep<T> {
+        T run(SessionTransfer transfer) throws IOException;
+    }
+
+    /** Runs a step with the next turn, and waits for it. */
+    public <T> T transfer(TransferStep<T> step) throws IOException {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        boolean taken = orders.add((to, nowNanos, wall) -> {
+            try {
+                done.complete(step.run(to.transfer(nowNanos, wall)));
+            } catch (IOException | RuntimeException e) {
+                done.completeExceptionally(e);
+            }
+        });
+        try {
+            return done.get(taken && !closing ? MOST_SECONDS : 0, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while copying the sessions", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("cannot copy the sessions: " + e, e);
+        }
+    }
+
+    /** See {@link Replica#endTransfer}. */
+    public void endTransfer() {
+        orders.add((to, nowNanos, wall) -> to.endTransfer());
     }
 
     /** Waits until the tables have what the others have, or that takes too long, see {@link ReplicaState#ready}; whether it is so. */

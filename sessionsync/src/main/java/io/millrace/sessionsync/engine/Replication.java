@@ -34,6 +34,7 @@ public final class Replication implements AutoCloseable {
     private final Router router;
     private final ReplicaThread thread;
     private final Companion companion;
+    private volatile boolean left;
     private List<PeerLink> links = List.of();
     private Consumer<List<PeerLink>> linkWatcher = peers -> {};
 
@@ -46,12 +47,17 @@ public final class Replication implements AutoCloseable {
             throws EngineException {
         this.settings = settings;
         this.cluster = new JGroupsCluster(settings, Set.of(), mailbox, counters);
+        Consumer<List<PeerLink>> watchers = new MembershipLog(settings, counters).andThen(this::onLinks);
         this.router = new Router(
                 settings.self(),
                 settings.bind(),
                 cluster,
                 settings.detection().gossip(),
-                new MembershipLog(settings, counters).andThen(this::onLinks));
+                next -> {
+                    if (!left) {
+                        watchers.accept(next);
+                    }
+                });
         Replica replica = new Replica(replication, router, onControl, new YieldingPace());
         router.deliverTo(replica);
         this.thread = new ReplicaThread(replica, router, mailbox, counters, wallMillis);
@@ -90,6 +96,40 @@ public final class Replication implements AutoCloseable {
         started.thread.start();
         started.companion.start();
         return started;
+    }
+
+    /**
+     * Starts the tables and waits for {@link #join}, for a process whose predecessor is still in the cluster.
+     *
+     * @param addressTaken whether the predecessor holds the address, which cannot be tried then
+     */
+    public static Replication prepare(
+            EngineSettings settings,
+            Settings replication,
+            Collection<InetSocketAddress> peers,
+            Consumer<ControlRecord> onControl,
+            boolean addressTaken)
+            throws EngineException {
+        if (!addressTaken) {
+            tryToBind(settings.bind());
+        }
+        Replication prepared = new Replication(settings, replication, peers, onControl, System::currentTimeMillis);
+        prepared.thread.start();
+        return prepared;
+    }
+
+    /** Binds the address and joins in the background. Call it once, after {@link #prepare}. */
+    public void join() {
+        companion.start();
+    }
+
+    /** Leaves the cluster and frees the address. The tables work until {@link #close}. */
+    public void leave() {
+        if (!left) {
+            left = true;
+            companion.close();
+            cluster.close();
+        }
     }
 
     /** So that an address of another process or machine is told at the start, not by a thread later. */
@@ -170,7 +210,6 @@ public final class Replication implements AutoCloseable {
     @Override
     public void close() {
         thread.close();
-        companion.close();
-        cluster.close();
+        leave();
     }
 }

@@ -283,13 +283,24 @@ public final class Router implements Cluster, ClusterListener {
             if (!path.equals(before.getOrDefault(member, path))) {
                 replica.onPathChanged(member);
             }
-            reachable.add(link(member, path));
+            if (!replica.awaitsSuccessor(member.name()) || !has(reachable, member.name())) {
+                reachable.add(link(member, path));
+            }
         });
+        // A node that is being upgraded keeps its link until its successor has joined.
+        links.stream()
+                .filter(link -> link.reachable() && replica.awaitsSuccessor(link.name()))
+                .filter(link -> !has(reachable, link.name()))
+                .forEachOrdered(reachable::add);
         List<PeerLink> next = roster.update(reachable, now());
         if (first || !next.equals(links)) {
             links = next;
             onLinks.accept(next);
         }
+    }
+
+    private static boolean has(List<PeerLink> peers, String name) {
+        return peers.stream().anyMatch(peer -> peer.name().equals(name));
     }
 
     private PeerLink link(Member member, List<Long> path) {

@@ -53,6 +53,7 @@ public final class Replica implements ClusterListener {
     private final List<Publisher> publishers = new CopyOnWriteArrayList<>();
     private final Map<String, Peer> peers = new LinkedHashMap<>();
     private final Map<String, Peer> remembered = new LinkedHashMap<>();
+    private SessionTransfer transfer;
     private long framesRefused;
     private long comparisons;
     private long comparisonsFailed;
@@ -164,6 +165,27 @@ public final class Replica implements ClusterListener {
     public void say(int kind, int scope, long subject, long value, long nowNanos, long wallMillis) {
         store.at(nowNanos, wallMillis);
         store.say(kind, scope, subject, value);
+    }
+
+    /** What copies the tables to or from another process. It sees all that the event loops have published until now. */
+    public SessionTransfer transfer(long nowNanos, long wallMillis) {
+        store.at(nowNanos, wallMillis);
+        publishers.forEach(publisher -> publisher.drain(store, MOST_A_TURN));
+        if (transfer == null) {
+            transfer = new SessionTransfer(store);
+        }
+        return transfer;
+    }
+
+    /** Ends a {@link #transfer}, so that the next one begins with all sessions. */
+    public void endTransfer() {
+        transfer = null;
+        store.alsoLogTo(null);
+    }
+
+    @Override
+    public boolean awaitsSuccessor(String name) {
+        return shared.awaitsSuccessor(name);
     }
 
     @Override

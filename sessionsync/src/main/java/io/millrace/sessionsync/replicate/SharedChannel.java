@@ -42,6 +42,11 @@ final class SharedChannel {
         }
     }
 
+    boolean awaitsSuccessor(String name) {
+        SharedGossip attached = gossip;
+        return attached != null && attached.awaitsSuccessor(name);
+    }
+
     /** How many messages could not be read. */
     long refused() {
         return refused;

@@ -31,6 +31,9 @@ final class Store implements Publisher.Drain {
     private final ControlMap control;
     private final ChangeLog[] logs;
     private volatile Tables tables = Tables.NONE;
+    /** Null unless a successor copies the tables. */
+    private ChangeLog transferLog;
+
     private boolean settled;
     private long nowNanos;
     private long wallMillis;
@@ -230,6 +233,9 @@ final class Store implements Publisher.Drain {
         }
         for (int i = 0; i < entries.size(); i++) {
             Change change = table.merge(entries, i, evict, nowNanos, wallMillis);
+            if (transferLog != null && change.worthTelling()) {
+                transferLog.append(name, entries.hi(i), entries.lo(i));
+            }
             refused += change == Change.REFUSED ? 1 : 0;
             ahead += change == Change.AHEAD ? 1 : 0;
             lacked += lacking(change) ? 1 : 0;
@@ -256,6 +262,25 @@ final class Store implements Publisher.Drain {
         }
     }
 
+    /** Writes all further changes to this log too, also those that come from peers; null for none. */
+    void alsoLogTo(ChangeLog log) {
+        transferLog = log;
+    }
+
+    /** See {@link SessionTransfer#merge}. */
+    void inherit(SessionTable table, Entries entries, boolean serving) {
+        SessionReader reader = table.newReader();
+        for (int i = 0; i < entries.size(); i++) {
+            long own = serving ? reader.endpoint(entries.hi(i), entries.lo(i), nowNanos) : 0;
+            if (own == 0 || own == entries.endpoint(i)) {
+                Change change = table.merge(entries, i, true, nowNanos, wallMillis);
+                if (serving) {
+                    changed(change, table.shape().name(), entries.hi(i), entries.lo(i));
+                }
+            }
+        }
+    }
+
     void merge(ControlRecord record) {
         control.merge(record, wallMillis);
     }
@@ -270,6 +295,9 @@ final class Store implements Publisher.Drain {
     private void changed(Change change, long name, long hi, long lo) {
         if (change.worthTelling()) {
             logs[DELTA].append(name, hi, lo);
+            if (transferLog != null) {
+                transferLog.append(name, hi, lo);
+            }
         } else if (change == Change.REFUSED) {
             refused++;
         }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * What each node currently reports on a few topics. A report replaces the node's previous one on that topic, is not
  * stored, and counts only while the node is heard.
  *
+ * <p>An upgrade leaves a gap between two processes of a node. Both sides bridge it: the peers keep the node's last reports, and its
+ * successor starts with the peers' reports.
+ *
  * <p>Threading: any thread. Limits: {@value #MAX_NODES} nodes, {@value #TOPICS} topics, {@value #MAX_BYTES} bytes each.
  */
 @NullMarked
@@ -39,6 +42,9 @@ public final class NodeReports {
     /** A node that is cut off stays listed as silent for this long. */
     private static final long FORGET_AFTER_NANOS = TimeUnit.DAYS.toNanos(1);
 
+    /** How long reports outlive the process that sent or received them. */
+    private static final long BRIDGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** Whether a node takes part. */
     enum Presence {
         REPORTING,
@@ -53,6 +59,15 @@ public final class NodeReports {
         Presence presence = Presence.UNSUPPORTED;
         boolean speaks;
         long heardNanos;
+        boolean successorComing;
+
+        /** Until when reports with sequence 0, which are carried over an upgrade, count; null if there are none. */
+        @Nullable
+        Long bridgedUntilNanos;
+
+        boolean inGap() {
+            return bridgedUntilNanos != null && !speaks;
+        }
 
         Reporter(Member member, long nowNanos) {
             this.member = member;
@@ -63,6 +78,9 @@ public final class NodeReports {
     private final IntConsumer onChange;
     private final @Nullable Report[] own = new Report[TOPICS];
     private final Map<String, Reporter> others = new HashMap<>();
+
+    /** Whether this process has inherited reports and cannot hear its peers yet. */
+    private boolean beforeJoin;
 
     NodeReports(IntConsumer onChange) {
         this.onChange = onChange;
@@ -104,17 +122,71 @@ public final class NodeReports {
     synchronized void onPeers(Collection<Member> peers, long nowNanos) {
         for (Member peer : peers) {
             Reporter reporter = reporter(peer, nowNanos);
-            if (!reporter.speaks) {
+            if (!reporter.speaks && !reporter.inGap()) {
                 reporter.presence = Presence.UNSUPPORTED;
                 reporter.heardNanos = nowNanos;
             }
         }
         others.values().removeIf(reporter -> nowNanos - reporter.heardNanos > FORGET_AFTER_NANOS);
         for (Reporter reporter : others.values()) {
-            if (nowNanos - reporter.heardNanos > SILENT_AFTER_NANOS || !peers.contains(reporter.member)) {
+            if (reporter.bridgedUntilNanos != null && !beforeJoin && nowNanos - reporter.bridgedUntilNanos >= 0) {
+                endBridge(reporter);
+            }
+            if (reporter.successorComing && !peers.contains(reporter.member)) {
+                bridge(reporter, reporter.reports, nowNanos);
+            }
+            boolean gone = nowNanos - reporter.heardNanos > SILENT_AFTER_NANOS || !peers.contains(reporter.member);
+            if (gone && !reporter.inGap()) {
                 setPresence(reporter, Presence.SILENT);
             }
         }
+    }
+
+    synchronized boolean awaitsSuccessor(String node) {
+        Reporter reporter = others.get(node);
+        return reporter != null && (reporter.successorComing || reporter.inGap());
+    }
+
+    private static void bridge(Reporter reporter, @Nullable Report[] reports, long nowNanos) {
+        for (int topic = 0; topic < TOPICS; topic++) {
+            Report report = reports[topic];
+            reporter.reports[topic] = report == null ? null : new Report(topic, 0, report.content());
+        }
+        reporter.presence = Presence.REPORTING;
+        reporter.successorComing = false;
+        reporter.speaks = false;
+        reporter.bridgedUntilNanos = nowNanos + BRIDGE_NANOS;
+    }
+
+    private void endBridge(Reporter reporter) {
+        reporter.bridgedUntilNanos = null;
+        for (int topic = 0; topic < TOPICS; topic++) {
+            if (reporter.reports[topic] != null && sequence(reporter.reports[topic]) == 0) {
+                reporter.reports[topic] = null;
+                onChange.accept(topic);
+            }
+        }
+    }
+
+    /**
+     * Starts from what the predecessor of this process had of one peer. It counts until shortly after {@link #onJoining}.
+     *
+     * @param reports by topic
+     */
+    public synchronized void inherit(String node, Map<Integer, ByteBuffer> reports, long nowNanos) {
+        @Nullable Report[] all = new Report[TOPICS];
+        reports.forEach((topic, content) -> all[topic] = new Report(topic, 0, content));
+        bridge(reporter(new Member(node, 0), nowNanos), all, nowNanos);
+        beforeJoin = true;
+        IntStream.range(0, TOPICS).forEach(onChange);
+    }
+
+    /** The predecessor has left the cluster, and this process begins to join it. */
+    public synchronized void onJoining(long nowNanos) {
+        beforeJoin = false;
+        others.values().stream()
+                .filter(Reporter::inGap)
+                .forEach(reporter -> reporter.bridgedUntilNanos = nowNanos + BRIDGE_NANOS);
     }
 
     synchronized void onSummary(Member from, long nowNanos) {
@@ -128,24 +200,29 @@ public final class NodeReports {
         Reporter reporter = reporter(from, nowNanos);
         if (report.sequence() > sequence(reporter.reports[report.topic()])) {
             reporter.reports[report.topic()] = report;
+            if (report.topic() == SharedState.APPLIED_TOPIC) {
+                reporter.successorComing = SharedState.announcesSuccessor(report.content());
+            }
             onChange.accept(report.topic());
         }
     }
 
-    /** A restarted node begins without reports. */
+    /** A restarted node begins without reports, an upgraded one with those of its predecessor. */
     private Reporter reporter(Member member, long nowNanos) {
         Reporter known = others.get(member.name());
         if (known != null && known.member.equals(member)) {
             return known;
         }
-        if (known != null) {
+        Reporter added = new Reporter(member, nowNanos);
+        if (known != null && (known.successorComing || known.inGap())) {
+            bridge(added, known.reports, nowNanos);
+        } else if (known != null) {
             setPresence(known, Presence.SILENT);
         } else if (others.size() == MAX_NODES) {
             others.values().stream()
                     .max(Comparator.comparingLong(reporter -> nowNanos - reporter.heardNanos))
                     .ifPresent(oldest -> others.remove(oldest.member.name()));
         }
-        Reporter added = new Reporter(member, nowNanos);
         others.put(member.name(), added);
         return added;
     }
@@ -156,6 +233,7 @@ public final class NodeReports {
             if (next == Presence.SILENT) {
                 // They would be out of date when the node is heard again. It then sends them anew.
                 Arrays.fill(reporter.reports, null);
+                reporter.successorComing = false;
             }
             IntStream.range(0, TOPICS).forEach(onChange);
         }

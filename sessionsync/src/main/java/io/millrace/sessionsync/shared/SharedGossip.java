@@ -133,6 +133,11 @@ public final class SharedGossip {
                                 link.speaks ? link.matched == -1 : nowNanos - link.beganNanos >= SUMMARY_WAIT_NANOS));
     }
 
+    /** Whether a node is being upgraded, so that a short absence is no failure. */
+    public boolean awaitsSuccessor(String node) {
+        return state.reports().awaitsSuccessor(node);
+    }
+
     private Link link(Member peer, long nowNanos) {
         return links.computeIfAbsent(peer, added -> new Link(nowNanos));
     }

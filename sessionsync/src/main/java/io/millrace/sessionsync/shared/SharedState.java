@@ -26,6 +26,8 @@ public final class SharedState {
     /** Records beyond this many in one replication turn reach the peers by repair instead. */
     private static final int MAX_UNSENT = 1_024;
 
+    private static final int SUMS_BYTES = Long.BYTES * SharedMap.BUCKETS;
+
     /** Receives changes. It is called under locks, on any thread, and must only wake another thread. */
     public interface Listener {
         /** {@link SharedMap#snapshot} would return something new, or the node has become {@link #synced}. */
@@ -49,6 +51,8 @@ public final class SharedState {
     private final SharedMap records;
     private final NodeReports reports;
     private final BlockingQueue<SharedRecord> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
+    private long[] appliedSums = new long[SharedMap.BUCKETS];
+    private boolean successorComing;
     private volatile boolean synced;
     private volatile boolean caughtUp;
 
@@ -92,12 +96,31 @@ public final class SharedState {
     }
 
     /** Reports to the other nodes that these records have taken effect here. */
-    public void markApplied(SharedMap.Snapshot applied) {
+    public synchronized void markApplied(SharedMap.Snapshot applied) {
         long[] sums = new long[SharedMap.BUCKETS];
         applied.records().forEach(record -> sums[SharedMap.bucket(record.key())] += record.fingerprint());
-        ByteBuffer content = ByteBuffer.allocate(Long.BYTES * sums.length);
-        content.asLongBuffer().put(sums);
+        appliedSums = sums;
+        publishApplied();
+    }
+
+    /** Announces that another process will take this node's place, or withdraws that. Peers then bridge a short absence. */
+    public synchronized void announceSuccessor(boolean coming) {
+        successorComing = coming;
+        publishApplied();
+    }
+
+    /* The announcement is one byte after the sums, which older releases ignore. */
+    private void publishApplied() {
+        ByteBuffer content = ByteBuffer.allocate(SUMS_BYTES + (successorComing ? 1 : 0));
+        content.asLongBuffer().put(appliedSums);
+        if (successorComing) {
+            content.put(SUMS_BYTES, (byte) 1);
+        }
         reports.publish(APPLIED_TOPIC, content.array());
+    }
+
+    static boolean announcesSuccessor(ByteBuffer applied) {
+        return applied.remaining() > SUMS_BYTES && applied.get(applied.position() + SUMS_BYTES) == 1;
     }
 
     /** For each other node seen lately, whether it has applied the records that this node has for these keys. */

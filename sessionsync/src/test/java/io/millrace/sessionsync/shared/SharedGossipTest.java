@@ -3,6 +3,7 @@ package io.millrace.sessionsync.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import java.util.Map;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.shared.SharedRecord.Author;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
@@ -181,6 +182,79 @@ class SharedGossipTest {
             assertThat(node.state().records().get(cleared.key())).isNull();
             assertThat(node.state().records().get(kept.key())).isEqualTo(kept);
         });
+    }
+
+    @Test
+    void peersKeepTheReportsOfAnUpgradedNodeUntilItsSuccessorReports() {
+        startAndLeaveForSuccessor();
+        assertThat(state(0).reports().current(TOPIC)).containsExactly(entry("n1", ByteBuffer.wrap(new byte[] {1})));
+        assertThat(state(0).confirmations(List.of())).containsExactly(entry("n1", Confirmation.CONFIRMED));
+
+        linked = (from, to) -> true;
+        add(SharedMap.Snapshot.EMPTY);
+        state(1).reports().publish(TOPIC, new byte[] {2});
+        for (int i = 0; i < 200; i++) {
+            run(TURN_MILLIS);
+            assertThat(state(0).reports().current(TOPIC)).containsOnlyKeys("n1");
+        }
+
+        assertThat(state(0).reports().current(TOPIC)).containsExactly(entry("n1", ByteBuffer.wrap(new byte[] {2})));
+        linked = (from, to) -> false;
+        run(TURN_MILLIS);
+        assertThat(state(0).confirmations(List.of())).containsExactly(entry("n1", Confirmation.UNREACHABLE));
+    }
+
+    @Test
+    void aSuccessorThatNeverJoinsIsMissedAfterTenSeconds() {
+        startAndLeaveForSuccessor();
+        assertThat(nodes.get(0).gossip().awaitsSuccessor("n1")).isTrue();
+
+        run(6_100);
+
+        assertThat(nodes.get(0).gossip().awaitsSuccessor("n1")).isFalse();
+        assertThat(state(0).reports().current(TOPIC)).isEmpty();
+        assertThat(state(0).confirmations(List.of())).containsExactly(entry("n1", Confirmation.UNREACHABLE));
+    }
+
+    @Test
+    void aNodeThatWithdrewItsAnnouncementIsMissedAtOnce() {
+        start(2);
+        state(1).announceSuccessor(true);
+        run(100);
+        state(1).announceSuccessor(false);
+        run(100);
+
+        linked = (from, to) -> false;
+        run(TURN_MILLIS);
+
+        assertThat(state(0).confirmations(List.of())).containsExactly(entry("n1", Confirmation.UNREACHABLE));
+    }
+
+    @Test
+    void aSuccessorGoesByInheritedReportsUntilTenSecondsAfterItBeginsToJoin() {
+        start(1);
+        ByteBuffer report = ByteBuffer.wrap(new byte[] {3});
+        state(0).reports().inherit("peer", Map.of(TOPIC, report), nowMillis * 1_000_000);
+        run(11_000);
+        state(0).reports().onJoining(nowMillis * 1_000_000);
+        run(9_000);
+        assertThat(state(0).reports().current(TOPIC)).containsExactly(entry("peer", report));
+
+        run(1_100);
+
+        assertThat(state(0).reports().current(TOPIC)).isEmpty();
+    }
+
+    /** Node n1 announces a successor and is gone for four seconds. */
+    private void startAndLeaveForSuccessor() {
+        start(2);
+        state(1).reports().publish(TOPIC, new byte[] {1});
+        state(1).announceSuccessor(true);
+        run(100);
+        nodes.remove(1);
+        inFlight.clear();
+        linked = (from, to) -> false;
+        run(4_000);
     }
 
     private void start(int count) {
