@@ -43,7 +43,7 @@ class ArchitectureTest {
      * The features are not listed: {@code node.Features} gives their order.
      */
     private static final List<String> ORDER = List.of("""
-            cli cli.demo cli.rehearsal
+            cli cli.upgrade cli.demo cli.rehearsal
             node.admin node
             feature
             control control.client control.admin control.report control.decision

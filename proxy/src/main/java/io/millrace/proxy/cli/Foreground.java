@@ -1,5 +1,10 @@
 package io.millrace.proxy.cli;
 
+import java.util.List;
+import java.time.Duration;
+import io.millrace.proxy.cli.upgrade.Upgrades;
+import io.millrace.proxy.net.transfer.Inheritance;
+import java.io.StringWriter;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.config.Config;
@@ -35,14 +40,32 @@ final class Foreground {
     private static final int EXCHANGES = 1_000;
     private static final long REHEARSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
+    /** No client waits for a successor, and it gets the full load at once. */
+    private static final int SUCCESSOR_WARM_UP_FACTOR = 7;
+
     /** Why a constant: so that a training makes it too, which spares a start of the process from doing so. */
     private static final Consumer<Orders> NOBODY = orders -> {};
 
     private Foreground() {}
 
-    /** Runs {@code file} until a signal ends it. */
-    static int run(Path file, PrintWriter err) throws InterruptedException {
-        return run(file, err, NOBODY);
+    /**
+     * Runs {@code file} until a signal or an upgrade ends it.
+     *
+     * @param arguments those of this process, for its successor
+     */
+    static int run(Path file, List<String> arguments, PrintWriter err) throws InterruptedException {
+        try (Upgrades upgrades = new Upgrades(file, arguments, System.getenv())) {
+            StringWriter failure = new StringWriter();
+            PrintWriter failures = new PrintWriter(failure);
+            ConfigReader.Valid read = ConfigFile.readToRunOrNull(file, failures);
+            int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, NOBODY, upgrades);
+            err.print(failure);
+            err.flush();
+            if (exitCode != ExitCode.FINE) {
+                upgrades.fail(exitCode, failure.toString());
+            }
+            return exitCode;
+        }
     }
 
     /** Runs {@code file}, as {@link #run(Path, ConfigReader.Valid, PrintWriter, Consumer)} does; its problems are told on {@code err}. */
@@ -62,15 +85,26 @@ final class Foreground {
      */
     static int run(Path file, ConfigReader.Valid read, PrintWriter err, Consumer<Orders> started)
             throws InterruptedException {
+        return run(file, read, err, started, null);
+    }
+
+    /** @param upgrades null for a node that cannot be upgraded */
+    private static int run(
+            Path file, ConfigReader.Valid read, PrintWriter err, Consumer<Orders> started, Upgrades upgrades)
+            throws InterruptedException {
         try {
             LOG.info("{}; {}", String.join(", ", Versions.lines()), read.text().file());
             read.warnings().forEach(warning -> LOG.warn("{}", warning));
             EnvironmentProxy.problems().forEach(problem -> LOG.warn("{}", problem));
             Orders orders = new Orders();
             Signals.obey(orders, Foreground::leaveAtOnce);
-            rehearse(read.config());
-            run(file, read, orders, started);
+            rehearse(read.config(), upgrades != null && upgrades.isSuccessor() ? SUCCESSOR_WARM_UP_FACTOR : 1);
+            run(file, read, orders, started, upgrades);
             return ExitCode.FINE;
+        } catch (IOException lost) {
+            ProcessLog.flush();
+            FatalError.print("cannot take over from the old process: " + lost.getMessage(), err);
+            return ExitCode.FAILED;
         } catch (NodeStartException refused) {
             ProcessLog.flush();
             if (!refused.problems().isEmpty()) {
@@ -84,25 +118,31 @@ final class Foreground {
         }
     }
 
-    private static void run(Path file, ConfigReader.Valid read, Orders orders, Consumer<Orders> started)
-            throws NodeStartException, InterruptedException {
-        try (Admin admin = Admin.open(read.config())) {
-            Node node = Node.start(read.config(), waiting -> admin.begin(waiting, file, read));
+    private static void run(
+            Path file, ConfigReader.Valid read, Orders orders, Consumer<Orders> started, Upgrades upgrades)
+            throws NodeStartException, IOException, InterruptedException {
+        Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit();
+        try (Admin admin = Admin.open(read.config(), inheritance)) {
+            Node node = Node.start(read.config(), waiting -> admin.begin(waiting, file, read), inheritance);
             started.accept(orders);
-            obey(orders, node, admin.begin(node, file, read), file != null);
+            Reloads reloads = admin.begin(node, file, read);
+            if (upgrades != null) {
+                upgrades.begin(node, admin, orders::askUpgrade, orders.stopAsked());
+            }
+            obey(orders, node, reloads, file != null, upgrades);
         }
     }
 
     /** Why: so that the first clients do not wait for what the JVM does the first time. docs/internals/decisions/0014-quick-start.md */
-    private static void rehearse(Config config) {
-        int exchanges = Integer.getInteger("millrace.rehearsal.exchanges", EXCHANGES);
+    private static void rehearse(Config config, int factor) {
+        int exchanges = factor * Integer.getInteger("millrace.rehearsal.exchanges", EXCHANGES);
         if (exchanges <= 0 || config.listeners().isEmpty()) {
             return;
         }
         long beganNanos = NanoClock.now();
         try {
             int done = LogSetup.silently(
-                    () -> new Rehearsal(config.node().transport(), false, exchanges, REHEARSAL_NANOS).run());
+                    () -> new Rehearsal(config.node().transport(), false, exchanges, factor * REHEARSAL_NANOS).run());
             LOG.info(
                     "warmed up by {} exchanges with itself in {} ms", done, (NanoClock.now() - beganNanos) / 1_000_000);
         } catch (IOException failed) {
@@ -111,7 +151,8 @@ final class Foreground {
     }
 
     /** Why no failure ends this before a stop: the workers would serve on, and no signal would reach them. */
-    private static void obey(Orders orders, Node node, Reloads reloads, boolean hasFile) throws InterruptedException {
+    private static void obey(Orders orders, Node node, Reloads reloads, boolean hasFile, Upgrades upgrades)
+            throws InterruptedException {
         TrafficFirst trafficFirst = new TrafficFirst(reloads.running().config().node());
         trafficFirst.onConfig(reloads.running().config());
         SystemdNotifier systemd = new SystemdNotifier(System.getenv("NOTIFY_SOCKET"));
@@ -123,12 +164,18 @@ final class Foreground {
                 } else if (order == Orders.Order.RELOAD) {
                     reloads.reload();
                     trafficFirst.onConfig(reloads.running().config());
-                } else {
+                } else if (order == Orders.Order.REOPEN_LOGS) {
                     node.reopenLogs();
+                } else if (upgrades.handOver(node, reloads, systemd)) {
+                    node.stop(Duration.ZERO);
+                    return;
                 }
             } catch (RuntimeException | Error bug) {
                 LOG.error("{} failed by a bug in Millrace, which serves on", order, bug);
             }
+        }
+        if (upgrades != null) {
+            upgrades.close();
         }
         Handover handover = node.handover();
         systemd.stopping(handover.longest());

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -18,6 +19,12 @@ final class LauncherPath {
 
     /** The {@code bin/millrace} that belongs to the running jar, or just {@code millrace} if there is none. */
     static String command() {
+        Path launcher = find();
+        return launcher == null ? "millrace" : quoted(launcher);
+    }
+
+    /** The {@code bin/millrace} that belongs to the running jar; null if there is none. */
+    static @Nullable Path find() {
         Path directory = Path.of(System.getProperty("java.class.path", "")).toAbsolutePath();
         for (int level = 0; level < MAX_LEVELS; level++) {
             directory = directory.getParent();
@@ -26,10 +33,10 @@ final class LauncherPath {
             }
             Path launcher = directory.resolve("bin/millrace");
             if (Files.isExecutable(launcher)) {
-                return quoted(launcher);
+                return launcher;
             }
         }
-        return "millrace";
+        return null;
     }
 
     /** The path as one word of a POSIX shell. */

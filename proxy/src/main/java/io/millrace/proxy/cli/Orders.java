@@ -1,5 +1,7 @@
 package io.millrace.proxy.cli;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * What signals ask of the main thread: reloads, new log files, and at last a stop.
  *
@@ -12,6 +14,7 @@ final class Orders {
     enum Order {
         RELOAD,
         REOPEN_LOGS,
+        UPGRADE,
         STOP
     }
 
@@ -27,6 +30,8 @@ final class Orders {
     /** Longer than a program takes for two signals, shorter than a person. */
     private static final long ONE_BREATH_NANOS = 50_000_000;
 
+    private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
+    private boolean upgrade;
     private boolean reload;
     private boolean reopen;
     private boolean stop;
@@ -42,19 +47,30 @@ final class Orders {
         notifyAll();
     }
 
+    synchronized void askUpgrade() {
+        upgrade = true;
+        notifyAll();
+    }
+
+    /** Completes with the first wish to stop, for an order that takes long. */
+    CompletableFuture<Void> stopAsked() {
+        return stopAsked;
+    }
+
     synchronized Wish askStop(long nowNanos) {
         if (stop) {
             return nowNanos - stopAskedNanos < ONE_BREATH_NANOS ? Wish.REPEATED : Wish.SECOND;
         }
         stop = true;
         stopAskedNanos = nowNanos;
+        stopAsked.complete(null);
         notifyAll();
         return Wish.FIRST;
     }
 
     /** The next order, waited for. A stop is given again whenever asked for. */
     synchronized Order await() throws InterruptedException {
-        while (!reload && !reopen && !stop) {
+        while (!reload && !reopen && !upgrade && !stop) {
             wait();
         }
         if (stop) {
@@ -63,6 +79,10 @@ final class Orders {
         if (reload) {
             reload = false;
             return Order.RELOAD;
+        }
+        if (!reopen) {
+            upgrade = false;
+            return Order.UPGRADE;
         }
         reopen = false;
         return Order.REOPEN_LOGS;

@@ -28,6 +28,9 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         log.apply();
-        return Foreground.run(argument.file(), spec.commandLine().getErr());
+        return Foreground.run(
+                argument.file(),
+                spec.root().commandLine().getParseResult().originalArgs(),
+                spec.commandLine().getErr());
     }
 }

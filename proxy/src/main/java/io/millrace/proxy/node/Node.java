@@ -1,12 +1,11 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.net.transfer.Inheritance;
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.session.Departures;
+import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
@@ -17,6 +16,7 @@ import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.control.decision.DecisionUpgrade;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.ConnectionOrder;
@@ -28,6 +28,8 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.listener.Admission;
@@ -37,6 +39,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -86,6 +89,7 @@ public final class Node {
 
     private volatile Stage stage = Stage.STARTING;
     private boolean stopped;
+    private boolean handedOver;
 
     /** How far a node is in its life. */
     public enum Stage {
@@ -97,7 +101,7 @@ public final class Node {
         STOPPING
     }
 
-    private Node(Config config, Transport.Choice transport, Inheritance inheritance) {
+    private Node(Config config, Transport.Choice transport, Inheritance inheritance, Secrets cookieSecret) {
         this.inheritance = inheritance;
         NodeConfig node = config.node();
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
@@ -124,7 +128,7 @@ public final class Node {
         nodeMeters.add(metrics -> NodeMeters.addState(metrics, decisions));
         snapshot = new Snapshot(
                 config,
-                Pools.none(count, Seeds.next()),
+                Pools.none(count, Seeds.next(), cookieSecret),
                 TlsSetup.NONE,
                 new Told(Map.of(), RouteTallies.NONE, List.of()),
                 Map.of());
@@ -148,14 +152,19 @@ public final class Node {
     /** The same for the successor in an upgrade, which takes no clients before {@link Inheritance#serve}. */
     public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance) throws NodeStartException {
         Transport.Choice transport = choose(config.node().transport());
-        Node node = new Node(config, transport, inheritance);
+        Node node;
+        try {
+            node = new Node(config, transport, inheritance, SecretsUpgrade.cookieSecret(inheritance));
+        } catch (IOException e) {
+            throw new NodeStartException(e.getMessage());
+        }
         node.features = new NodeFeatures(node, node.logs, Descriptors.probes(node.freeDescriptors));
         node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
             node.features.all().forEach(FeaturePart::open);
-            node.openDecisions();
+            node.openState();
             node.joinCluster(config, material.tls(), waits);
             node.apply(change, material, accessLogs);
         } catch (ConfigChangeException e) {
@@ -197,6 +206,9 @@ public final class Node {
     public synchronized void reload(Config next) throws NodeReloadException {
         if (stage != Stage.SERVING) {
             throw new NodeReloadException("the node is " + Changes.lowerCase(stage));
+        }
+        if (handedOver) {
+            throw new NodeReloadException("this process has handed over to its successor; try again");
         }
         long beganNanos = NanoClock.now();
         Config before = snapshot.config();
@@ -372,8 +384,21 @@ public final class Node {
 
     /** The parts that pass something to a successor, in the order of each step. */
     public List<UpgradePart> upgradeParts() {
-        return Stream.concat(Stream.<UpgradePart>of(listeners), features.parts(UpgradePart.class).stream())
-                .toList();
+        List<UpgradePart> parts = new ArrayList<>(List.of(listeners));
+        parts.addAll(features.parts(UpgradePart.class));
+        parts.add(new HealthUpgrade(health, hostNames));
+        parts.add(new SecretsUpgrade(() -> snapshot));
+        parts.add(new SessionUpgrade(sessions));
+        parts.add(new DecisionUpgrade(decisions.store()));
+        if (cluster != null) {
+            parts.add(new ClusterUpgrade(cluster, decisions.store().shared()));
+        }
+        return parts;
+    }
+
+    /** Refuses further reloads, because a successor process serves. */
+    public synchronized void markHandedOver() {
+        handedOver = true;
     }
 
     Inheritance inheritance() {
@@ -394,9 +419,14 @@ public final class Node {
         return workers.all().stream().map(Worker::loop).toList();
     }
 
-    private void openDecisions() throws ConfigChangeException {
+    /** Loads the stored state, or takes that of a predecessor. */
+    private void openState() throws ConfigChangeException {
         try {
-            decisions.store().open();
+            if (inheritance.waiting()) {
+                new HealthUpgrade(health, hostNames).inherit(inheritance);
+                new SessionUpgrade(sessions).inherit(inheritance);
+            }
+            new DecisionUpgrade(decisions.store()).open(inheritance);
         } catch (IOException e) {
             throw new ConfigChangeException(e.getMessage());
         }
@@ -405,8 +435,10 @@ public final class Node {
     /** Takes no client before the sessions and overrides of a cluster are here. An address that is in use is reported at once. */
     private void joinCluster(Config config, TlsSetup setup, Consumer<Node> waits) throws ConfigChangeException {
         try {
-            cluster = NodeCluster.startOrNull(config, setup.cluster(), workers.all());
-        } catch (EngineException e) {
+            cluster = inheritance.waiting()
+                    ? ClusterUpgrade.prepare(config, setup, workers.all(), decisions.store().shared(), inheritance)
+                    : NodeCluster.startOrNull(config, setup.cluster(), workers.all());
+        } catch (EngineException | IOException e) {
             throw new ConfigChangeException(e.getMessage());
         }
         if (cluster == null) {
@@ -425,6 +457,10 @@ public final class Node {
         nodeMeters.add(recovery::addMeters);
         sessions.share(cluster);
         cluster.thread().replica().share(decisions.store().shared());
+        if (inheritance.waiting()) {
+            recovery.inheritFailbacks();
+            return;
+        }
         listeners.prepare(config).abort().run();
         // The admin listener needs its certificate during the wait.
         snapshot = new Snapshot(config, snapshot.pools(), setup, snapshot.told(), Map.of());

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import java.net.InetSocketAddress;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.backend.session.PoolTables;
 import io.millrace.proxy.config.ClusterConfig;
@@ -57,6 +58,7 @@ public final class NodeCluster implements AutoCloseable {
     private final AtomicReference<Long> firstAuthority;
     private final Replication replication;
     private Consumer<List<PeerLink>> linkWatchers;
+    private volatile boolean inherited;
 
     private NodeCluster(
             ClusterConfig started,
@@ -74,10 +76,34 @@ public final class NodeCluster implements AutoCloseable {
 
     /** Joins the cluster of a configuration, beside the start; null when there is none. */
     static NodeCluster startOrNull(Config config, ClusterTls tls, List<Worker> workers) throws EngineException {
+        return config.cluster() == null ? null : start(config, tls, workers, Replication::start);
+    }
+
+    /** For a successor process, which has its predecessor's sessions and waits for {@link #join}. */
+    static NodeCluster prepare(Config config, ClusterTls tls, List<Worker> workers, boolean portTaken)
+            throws EngineException {
+        NodeCluster prepared = start(
+                config,
+                tls,
+                workers,
+                (engine, settings, peers, onControl) ->
+                        Replication.prepare(engine, settings, peers, onControl, portTaken));
+        prepared.inherited = true;
+        return prepared;
+    }
+
+    private interface Starter {
+        Replication start(
+                EngineSettings engine,
+                Settings settings,
+                List<InetSocketAddress> peers,
+                Consumer<ControlRecord> onControl)
+                throws EngineException;
+    }
+
+    private static NodeCluster start(Config config, ClusterTls tls, List<Worker> workers, Starter starter)
+            throws EngineException {
         ClusterConfig cluster = config.cluster();
-        if (cluster == null) {
-            return null;
-        }
         Member self = new Member(config.node().name(), Seeds.next());
         EngineSettings engine = new EngineSettings(
                 cluster.name(),
@@ -100,7 +126,7 @@ public final class NodeCluster implements AutoCloseable {
                 tls == null ? " without TLS" : "",
                 cluster.peers().size());
         AtomicReference<Long> firstAuthority = new AtomicReference<>();
-        Replication replication = Replication.start(engine, settings, cluster.peers(), said -> {
+        Replication replication = starter.start(engine, settings, cluster.peers(), said -> {
             if (said.kind() == ControlRecord.KEY) {
                 firstAuthority.set(said.value());
             }
@@ -160,6 +186,24 @@ public final class NodeCluster implements AutoCloseable {
                 (NanoClock.now() - beganNanos) / 1_000_000,
                 replication.thread().replica().sessions(),
                 state().reason());
+    }
+
+    void join() {
+        replication.join();
+    }
+
+    void leave() {
+        replication.leave();
+    }
+
+    /** The settings that it was started with. */
+    ClusterConfig config() {
+        return started;
+    }
+
+    /** Whether this node has the sessions that it needs to serve. */
+    public boolean ready() {
+        return inherited || state().ready();
     }
 
     /** The thread that holds the tables. */

@@ -39,6 +39,7 @@ final class NodeSessions implements NodePart<Sessions> {
     private ReplicaThread thread;
     private volatile PoolTables tables;
     private volatile HashSecret secret;
+    private HashSecret inherited;
     private volatile Map<String, List<SessionTable>> present = Map.of();
 
     NodeSessions(String node, int workers) {
@@ -50,6 +51,25 @@ final class NodeSessions implements NodePart<Sessions> {
     void share(NodeCluster cluster) {
         clusterOrNull = cluster;
         thread = cluster.thread();
+    }
+
+    boolean shared() {
+        return clusterOrNull != null;
+    }
+
+    /** Has a node without a cluster hash its clients as its predecessor did. */
+    void inherit(HashSecret ofPredecessor) {
+        inherited = ofPredecessor;
+    }
+
+    /** Null until the node has had a table. */
+    HashSecret secret() {
+        return secret;
+    }
+
+    /** Null until the node has had a table, unless it is in a cluster. */
+    ReplicaThread thread() {
+        return thread;
     }
 
     /** Switches the tables at once, which an abort cannot undo: this part must be prepared last. */
@@ -77,7 +97,7 @@ final class NodeSessions implements NodePart<Sessions> {
                 own = ReplicaThread.alone(Settings.alone(new Member(node, Seeds.next())));
                 thread = own;
             }
-            secret = clusterOrNull == null ? HashSecret.random() : clusterOrNull.secret();
+            secret = clusterOrNull != null ? clusterOrNull.secret() : inherited != null ? inherited : HashSecret.random();
             tables = new PoolTables(thread.replica(), workers, secret, NanoClock::now);
         }
         thread.tables(shapes);

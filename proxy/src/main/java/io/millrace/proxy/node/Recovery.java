@@ -102,6 +102,7 @@ public final class Recovery {
     private long phaseNanos;
 
     private boolean hasServed;
+    private boolean inheritsFailbacks;
 
     Recovery(
             NodeDecisions decisions,
@@ -169,9 +170,16 @@ public final class Recovery {
         active = new Active(config, copy);
         if (first) {
             decisions.peers().listen(this::wake);
-            store.guarded(() -> restarts.takeOver(copy));
+            if (!inheritsFailbacks) {
+                store.guarded(() -> restarts.takeOver(copy));
+            }
             store.guarded(this::tick);
         }
+    }
+
+    /** The pools continue the failbacks of a predecessor process, and not those of the peers. Call it before {@link #onPools}. */
+    void inheritFailbacks() {
+        inheritsFailbacks = true;
     }
 
     /** Takes the links to the peers, on the replication thread. */

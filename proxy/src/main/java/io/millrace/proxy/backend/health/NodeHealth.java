@@ -65,6 +65,7 @@ public final class NodeHealth implements AutoCloseable {
     private final Consumer<Path> forgetting = this::forgetTrust;
     private volatile Standing shown;
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
+    private boolean alarmsStopped;
     private boolean closed;
 
     /**
@@ -101,7 +102,7 @@ public final class NodeHealth implements AutoCloseable {
      * @param called who is called when something changes
      */
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
-        alarms.apply(called);
+        alarms.apply(alarmsStopped ? List.of() : called);
         network.forgetTrust(null);
         applying.accept(
                 pools,
@@ -113,6 +114,12 @@ public final class NodeHealth implements AutoCloseable {
                                 member -> abandon(pool.endpoints(), member)))
                         .toList());
         shown = read();
+    }
+
+    /** Raises no more alarms. The checks go on. */
+    public synchronized void stopAlarms() {
+        alarmsStopped = true;
+        alarms.apply(List.of());
     }
 
     private synchronized void forgetTrust(Path caFile) {

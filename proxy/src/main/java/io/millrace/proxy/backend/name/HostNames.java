@@ -96,6 +96,11 @@ public final class HostNames implements AutoCloseable {
         return expanded(config.pools());
     }
 
+    /** As {@link Names#inherit}. */
+    public void inherit(Map<String, List<InetAddress>> addresses) {
+        names.inherit(addresses);
+    }
+
     private synchronized void watch(boolean needed) {
         if (needed && watching == null) {
             watching = thread.scheduleWithFixedDelay(

@@ -66,8 +66,16 @@ public final class Pools {
      * @param seed of the place where each worker begins its rounds
      */
     public static Pools none(int workers, long seed) {
-        return new Pools(
-                workers, new SplittableRandom(seed), Map.of(), Map.of(), Map.of(), Secrets.random(), Sessions.NONE);
+        return none(workers, seed, Secrets.random());
+    }
+
+    /** The same with a given secret for the cookies of pools that name none. */
+    public static Pools none(int workers, long seed, Secrets ownSecrets) {
+        return new Pools(workers, new SplittableRandom(seed), Map.of(), Map.of(), Map.of(), ownSecrets, Sessions.NONE);
+    }
+
+    public Secrets ownSecrets() {
+        return ownSecrets;
     }
 
     /**

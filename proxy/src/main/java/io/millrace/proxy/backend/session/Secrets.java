@@ -45,7 +45,16 @@ public final class Secrets {
     public static Secrets random() {
         byte[] secret = new byte[32];
         new SecureRandom().nextBytes(secret);
+        return of(secret);
+    }
+
+    public static Secrets of(byte[] secret) {
         return new Secrets(List.of(new SecretKeySpec(secret, ALGORITHM)));
+    }
+
+    /** The secret that signs new cookies. */
+    public byte[] first() {
+        return keys.get(0).getEncoded();
     }
 
     /** The secrets in a text, one a line; empty lines and those that begin with # count for nothing. Errors: IllegalArgumentException. */

@@ -92,17 +92,31 @@ public final class Decisions {
 
     /** Loads and applies the stored decisions. Throws only if another node uses the state directory. */
     public synchronized void open() throws IOException {
-        if (directory != null) {
-            StoredState stored = directory.open(StoredState.empty(clusterName));
-            own.merge(stored.node());
-            if (stored.clusterName().equals(clusterName)) {
-                shared.records().restore(stored.cluster());
-            } else if (own.merge(stored.cluster().records())) {
-                LOG.warn("the stored decisions of cluster {} now apply to this node alone", stored.clusterName());
-            }
+        StoredState empty = StoredState.empty(clusterName);
+        open(directory == null ? empty : directory.open(empty));
+    }
+
+    synchronized void open(StoredState stored) {
+        if (stored.clusterName().equals(clusterName)) {
+            shared.records().restore(stored.cluster());
         }
         open = true;
+        merge(stored);
+    }
+
+    /** Adds the records of an earlier process. */
+    synchronized void merge(StoredState stored) {
+        own.merge(stored.node());
+        if (stored.clusterName().equals(clusterName)) {
+            shared.records().merge(stored.cluster().records());
+        } else if (own.merge(stored.cluster().records())) {
+            LOG.warn("the stored decisions of cluster {} now apply to this node alone", stored.clusterName());
+        }
         refresh();
+    }
+
+    StoredState state() {
+        return new StoredState(clusterName, own.snapshot().records(), shared.records().snapshot());
     }
 
     /** What the cluster replicates. */

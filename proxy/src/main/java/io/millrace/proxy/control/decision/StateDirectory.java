@@ -62,6 +62,7 @@ public final class StateDirectory {
     private CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
     private boolean queued;
     private boolean retryQueued;
+    private boolean deferred;
 
     StateDirectory(Path directory) {
         this.directory = directory.toAbsolutePath().normalize();
@@ -89,6 +90,27 @@ public final class StateDirectory {
             retryLater();
         }
         return wanted;
+    }
+
+    /**
+     * In place of {@link #open} for a successor process: nothing is written before {@link #takeOver}. Throws if a node other than the
+     * predecessor uses the directory.
+     */
+    synchronized void defer(Path ofPredecessor) throws IOException {
+        if (!directory.equals(ofPredecessor)) {
+            open(wanted);
+        }
+        deferred = true;
+    }
+
+    /** Locks the directory, which the predecessor has released, and writes the state. */
+    synchronized void takeOver() {
+        deferred = false;
+        if (queued) {
+            writer.execute(this::writeLatest);
+        } else {
+            enqueue();
+        }
     }
 
     private void acquire() throws IOException {
@@ -151,7 +173,9 @@ public final class StateDirectory {
         if (!queued) {
             queued = true;
             saved = new CompletableFuture<>();
-            writer.execute(this::writeLatest);
+            if (!deferred) {
+                writer.execute(this::writeLatest);
+            }
         }
     }
 

@@ -42,6 +42,11 @@ public final class SystemdNotifier {
         report("READY=1");
     }
 
+    /** Makes another process the main process of the service, so that this one may exit. */
+    public void replacedBy(long pid) throws InterruptedException {
+        report("MAINPID=" + pid);
+    }
+
     /** Reports a graceful shutdown, and asks systemd to wait {@code maxDuration} for it. */
     public void stopping(Duration maxDuration) throws InterruptedException {
         report("STOPPING=1\nEXTEND_TIMEOUT_USEC="

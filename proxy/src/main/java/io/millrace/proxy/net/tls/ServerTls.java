@@ -1,5 +1,8 @@
 package io.millrace.proxy.net.tls;
 
+import java.io.IOException;
+import java.io.DataInputStream;
+import java.io.DataOutput;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.UnknownNames;
 import io.netty.buffer.ByteBufAllocator;
@@ -81,6 +84,30 @@ public final class ServerTls {
                         && mine.isSameAs(other)
                         && plan.config().clientAuth().required()
                                 == next.config().clientAuth().required();
+    }
+
+    /** Writes the ticket keys for a successor process, with the rules under which the tickets' clients were admitted. */
+    public void writeTicketKeys(DataOutput out) throws IOException {
+        TicketKeys keys = tickets;
+        out.writeBoolean(keys != null);
+        if (keys != null) {
+            out.writeUTF(clientRules());
+            keys.write(out);
+        }
+    }
+
+    /** Takes the keys of {@link #writeTicketKeys}, unless the rules for client certificates have changed. */
+    public void inheritTicketKeys(DataInputStream in) throws IOException {
+        TicketKeys keys = tickets;
+        if (keys != null && in.readBoolean() && in.readUTF().equals(clientRules())) {
+            keys.inherit(in);
+            spreadTickets(material);
+        }
+    }
+
+    private String clientRules() throws IOException {
+        Trust trust = material.trustOrNull();
+        return trust == null ? "" : plan.config().clientAuth().required() + " " + trust.fingerprint();
     }
 
     private void spreadTickets(ServerMaterial to) {

@@ -1,5 +1,9 @@
 package io.millrace.proxy.net.tls;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.io.DataInputStream;
+import java.io.DataOutput;
 import java.security.SecureRandom;
 import java.util.List;
 
@@ -61,6 +65,27 @@ final class TicketKeys {
         keys = age < 2 * rotationNanos ? List.of(newKey(), keys.get(0)) : List.of(newKey());
         newestNanos = nowNanos;
         return true;
+    }
+
+    /** Writes the keys for a successor process, which reads the same monotonic clock. */
+    synchronized void write(DataOutput out) throws IOException {
+        out.writeLong(newestNanos);
+        out.writeByte(keys.size());
+        for (Key key : keys) {
+            out.write(key.name());
+            out.write(key.hmac());
+            out.write(key.aes());
+        }
+    }
+
+    /** Replaces the keys with those that a predecessor has written. */
+    synchronized void inherit(DataInputStream in) throws IOException {
+        newestNanos = in.readLong();
+        List<Key> inherited = new ArrayList<>();
+        for (int left = in.readByte(); left > 0; left--) {
+            inherited.add(new Key(in.readNBytes(NAME_BYTES), in.readNBytes(SECRET_BYTES), in.readNBytes(SECRET_BYTES)));
+        }
+        keys = List.copyOf(inherited);
     }
 
     private Key newKey() {

@@ -1,5 +1,8 @@
 package io.millrace.proxy.net.tls;
 
+import java.io.IOException;
+import java.util.HexFormat;
+import java.security.MessageDigest;
 import io.millrace.proxy.config.FileRef;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -39,6 +42,22 @@ record Trust(X509ExtendedTrustManager manager, List<X509Certificate> authorities
 
     boolean isSameAs(Trust other) {
         return authorities.equals(other.authorities) && revoked.equals(other.revoked);
+    }
+
+    /** Equal where {@link #isSameAs} holds, also in another process. */
+    String fingerprint() throws IOException {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (X509Certificate authority : authorities) {
+                digest.update(authority.getEncoded());
+            }
+            for (X509CRL list : revoked) {
+                digest.update(list.getEncoded());
+            }
+            return HexFormat.of().formatHex(digest.digest());
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.transfer;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.NullMarked;
@@ -93,5 +94,21 @@ public final class TransferMessage {
         } catch (IOException ignored) {
             // The descriptor is gone whatever close reports.
         }
+    }
+
+    /** Writes the remaining bytes after their number, and leaves the buffer as it is. */
+    public static void writeBytes(DataOutputStream out, ByteBuffer bytes) throws IOException {
+        byte[] copy = new byte[bytes.remaining()];
+        bytes.duplicate().get(copy);
+        out.writeInt(copy.length);
+        out.write(copy);
+    }
+
+    public static byte[] readBytes(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > in.available()) {
+            throw new IOException("a message of the upgrade protocol is cut short");
+        }
+        return in.readNBytes(length);
     }
 }

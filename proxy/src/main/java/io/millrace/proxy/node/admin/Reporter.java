@@ -169,7 +169,7 @@ public final class Reporter {
             reasons.add(node.stage().name().toLowerCase(Locale.ROOT));
         }
         NodeCluster cluster = node.clusterOrNull();
-        if (cluster != null && !cluster.state().ready()) {
+        if (cluster != null && !cluster.ready()) {
             reasons.add("cluster: " + cluster.state().reason());
         }
         Recovery recovery = node.recoveryOrNull();

@@ -8,6 +8,7 @@ import static io.millrace.proxy.net.tls.TlsFolder.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.config.CertificateFiles;
 import io.millrace.proxy.config.ClientAuthConfig;
 import io.millrace.proxy.config.FileRef;
@@ -245,6 +246,27 @@ class ServerTlsTest {
 
         assertThat(resumes(tls, client)).isFalse();
         assertThat(resumes(tls, client)).isFalse();
+    }
+
+    @Test
+    void aSuccessorTakesTheTicketKeysUnlessTheRulesForClientsHaveChanged() throws Exception {
+        CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
+        TlsConfig config = config(new ClientAuthConfig(true, home.writeAuthority(Certificates.authority()), null), files);
+        ServerTls old = load(config);
+        SslContext client = home.showing(Certificates.client(Certificates.authority(), "CN=anna"));
+        resumes(old, client);
+        TransferMessage keys = TransferMessage.of("keys", old::writeTicketKeys);
+
+        ServerTls same = load(config);
+        same.inheritTicketKeys(keys.body());
+        assertThat(resumes(same, client)).isTrue();
+
+        Certificates.writeAuthority(folder, "ca", Certificates.newAuthority("another"));
+        ServerTls otherAuthority = load(config);
+        otherAuthority.inheritTicketKeys(keys.body());
+        try (EnginePair pair = pair(otherAuthority, client, "a.test")) {
+            assertThatThrownBy(pair::connect).isInstanceOf(SSLException.class);
+        }
     }
 
     @Test

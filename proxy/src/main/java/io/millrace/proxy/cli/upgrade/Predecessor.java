@@ -1,0 +1,182 @@
+package io.millrace.proxy.cli.upgrade;
+
+import java.util.List;
+import java.time.Duration;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.control.Handover;
+import java.util.function.Consumer;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.net.loop.NanoClock;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.millrace.proxy.node.Reloads;
+import java.io.IOException;
+import io.millrace.proxy.node.Node;
+import java.util.concurrent.Future;
+
+/**
+ * The old process's steps of one upgrade. Nothing is irreversible until the successor reports that it serves.
+ *
+ * <p>Threading: the main thread, except for {@link #abort}.
+ */
+@NullMarked
+final class Predecessor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Predecessor.class);
+
+    /** Clients wait in the kernel for this long if the successor hangs at the worst moment. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
+    /** For the release, and for each round of the drain. */
+    private static final Duration MAX_RELEASE = Duration.ofSeconds(30);
+
+    /** Most requests that were under way end early, and the successor needs their sessions at once. */
+    private static final long QUICK_ROUNDS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Duration QUICK_ROUND = Duration.ofMillis(10);
+    private static final Duration SLOW_ROUND = Duration.ofMillis(100);
+
+    private interface Step {
+        void run(UpgradePart part, TransferSink successor) throws IOException;
+    }
+
+    private final Node node;
+    private final List<UpgradePart> parts;
+    private final SuccessorProcess successor;
+    private final Consumer<String> progress;
+    private String stage = "while it read the file and warmed up";
+    private boolean aborted;
+    private boolean committed;
+    private boolean successorLost;
+
+    Predecessor(Node node, List<UpgradePart> parts, SuccessorProcess successor, Consumer<String> progress) {
+        this.node = node;
+        this.parts = parts;
+        this.successor = successor;
+        this.progress = progress;
+    }
+
+    SuccessorProcess successor() {
+        return successor;
+    }
+
+    /** Returns when the successor serves. If it throws, the successor has ended and this node goes on. */
+    void handOver(Reloads reloads) throws UpgradeFailure, InterruptedException {
+        try {
+            progress.accept("started process " + successor.pid());
+            String release = successor.await(UpgradeProtocol.WARM).body().readUTF();
+            progress.accept("Millrace " + release + " has read the file and warmed up");
+            synchronized (reloads) {
+                Upgrades.requireSettled(reloads);
+                transfer();
+            }
+        } catch (IOException e) {
+            throw new UpgradeFailure(
+                    isAborted() ? "the node is stopping" : "the successor " + successor.explain(e) + " " + stage);
+        } finally {
+            if (!committed) {
+                successor.end();
+            }
+        }
+    }
+
+    private void transfer() throws IOException, UpgradeFailure, InterruptedException {
+        try {
+            stage = "while it started";
+            run(UpgradePart::offer, UpgradeProtocol.OFFERED);
+            successor.await(UpgradeProtocol.STARTED);
+            stage = "while it copied the state";
+            run(UpgradePart::copy, UpgradeProtocol.COPIED);
+            successor.await(UpgradeProtocol.COPIED);
+            successor.restoreOomScore();
+            stage = "while it took over the sockets";
+            successor.within(MAX_PAUSE);
+            long pausedNanos = NanoClock.now();
+            run(UpgradePart::pause, UpgradeProtocol.PAUSED);
+            successor.await(UpgradeProtocol.SERVING);
+            commit();
+            node.markHandedOver();
+            progress.accept("process " + successor.pid() + " serves; new clients waited for at most "
+                    + TimeUnit.NANOSECONDS.toMillis(NanoClock.now() - pausedNanos) + " ms");
+        } finally {
+            if (!committed) {
+                successor.kill();
+                parts.forEach(UpgradePart::resume);
+            }
+        }
+    }
+
+    private void run(Step step, String end) throws IOException {
+        for (UpgradePart part : parts) {
+            step.run(part, successor);
+        }
+        successor.send(TransferMessage.of(end));
+    }
+
+    private synchronized void commit() throws IOException {
+        if (aborted) {
+            throw new IOException("aborted");
+        }
+        committed = true;
+    }
+
+    /** Ends the upgrade unless the successor serves already. */
+    synchronized void abort() {
+        if (!committed) {
+            aborted = true;
+            successor.kill();
+        }
+    }
+
+    private synchronized boolean isAborted() {
+        return aborted;
+    }
+
+    /** Gives up the sockets, the cluster and the state directory. If it throws, there is still no way back. */
+    void release() throws UpgradeFailure, InterruptedException {
+        runAll(UpgradePart::release);
+        try {
+            successor.within(MAX_RELEASE);
+            successor.send(TransferMessage.of(UpgradeProtocol.RELEASED));
+            successor.await(UpgradeProtocol.DONE);
+        } catch (IOException e) {
+            successorLost = true;
+            throw new UpgradeFailure("the successor " + successor.explain(e)
+                    + " after it had taken over the sockets; check that a node runs");
+        }
+    }
+
+    /** Serves the connections that stay here until they have ended, the time is over or a stop is asked for. */
+    void drain(Duration limit, Future<?> stop) throws InterruptedException {
+        LOG.info("draining {} connections for up to {} s", node.admission().open(), limit.toSeconds());
+        long beganNanos = NanoClock.now();
+        for (boolean last = false; !last; ) {
+            long elapsedNanos = NanoClock.now() - beganNanos;
+            Handover.pause(elapsedNanos < QUICK_ROUNDS_NANOS ? QUICK_ROUND : SLOW_ROUND);
+            last = node.admission().open() == 0 || elapsedNanos >= limit.toNanos() || stop.isDone();
+            if (!successorLost) {
+                runAll(UpgradePart::whileDraining);
+            }
+        }
+    }
+
+    /* One part's failure must not keep the others from letting go. */
+    private void runAll(Step step) {
+        for (UpgradePart part : parts) {
+            try {
+                successor.within(successorLost ? Duration.ZERO : MAX_RELEASE);
+                step.run(part, successor);
+            } catch (IOException e) {
+                if (!successorLost) {
+                    LOG.warn("the successor takes no more connections or sessions: {}", e.getMessage());
+                }
+                successorLost = true;
+            } catch (RuntimeException e) {
+                LOG.error("a step of the upgrade failed by a bug in Millrace", e);
+            }
+        }
+    }
+}

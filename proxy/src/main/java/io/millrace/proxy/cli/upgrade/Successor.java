@@ -1,0 +1,159 @@
+package io.millrace.proxy.cli.upgrade;
+
+import io.millrace.proxy.node.Versions;
+import java.util.List;
+import java.time.Duration;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.Inheritance;
+import java.util.ArrayList;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
+import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import java.nio.file.Path;
+
+/**
+ * The new process's steps of an upgrade. The predecessor watches the time, and kills this process if it is late.
+ *
+ * <p>Threading: the main thread; then a thread of its own takes what the predecessor sends while it drains.
+ */
+@NullMarked
+final class Successor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Successor.class);
+    private static final Duration NO_LIMIT = Duration.ofDays(3650);
+
+    /** A predecessor that hangs in its release must not keep this node from its cluster and its signals. */
+    private static final Duration MAX_RELEASE_STEP = Duration.ofSeconds(30);
+
+    private final TransferChannel channel;
+    private final long predecessorPid;
+    private final CompletableFuture<Void> predecessorExit = new CompletableFuture<>();
+    private Inheritance inheritance = Inheritance.none();
+
+    Successor(Path socket) throws IOException {
+        channel = TransferChannel.connect(socket);
+        try {
+            channel.timeout(NO_LIMIT);
+            predecessorPid = channel.peer().pid();
+            Greeting greeting = Greeting.of(channel.receive());
+            channel.send(TransferMessage.of(UpgradeProtocol.SUCCESSOR, out -> out.writeInt(UpgradeProtocol.VERSION)));
+            LOG.debug("taking over from process {}, Millrace {}", predecessorPid, greeting.release());
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    long predecessorPid() {
+        return predecessorPid;
+    }
+
+    CompletableFuture<Void> predecessorExit() {
+        return predecessorExit;
+    }
+
+    /** Reports that this process has warmed up, and takes the offer. */
+    Inheritance inherit() throws IOException {
+        channel.send(TransferMessage.of(UpgradeProtocol.WARM, out -> out.writeUTF(Versions.ofMillrace())));
+        List<TransferMessage> offered = new ArrayList<>();
+        for (TransferMessage message = channel.receive();
+                !message.kind().equals(UpgradeProtocol.OFFERED);
+                message = channel.receive()) {
+            offered.add(message);
+        }
+        inheritance = Inheritance.of(offered);
+        return inheritance;
+    }
+
+    /** Takes the state, and starts to serve. If it throws, this process has taken no client. */
+    void takeOver(List<UpgradePart> parts) throws IOException {
+        channel.send(TransferMessage.of(UpgradeProtocol.STARTED));
+        receiveUntil(UpgradeProtocol.COPIED, parts);
+        channel.send(TransferMessage.of(UpgradeProtocol.COPIED));
+        receiveUntil(UpgradeProtocol.PAUSED, parts);
+        inheritance.serve();
+    }
+
+    /** Takes the connections that move, and then the cluster and the state directory. It goes on alone if the predecessor dies. */
+    void finish(List<UpgradePart> parts, Runnable beforeDone) {
+        boolean connected = true;
+        try {
+            channel.send(TransferMessage.of(UpgradeProtocol.SERVING));
+            channel.timeout(MAX_RELEASE_STEP);
+            receiveUntil(UpgradeProtocol.RELEASED, parts);
+        } catch (IOException e) {
+            LOG.warn("process {} has not finished handing over: {}", predecessorPid, e.getMessage());
+            connected = false;
+        }
+        inheritance.release();
+        beforeDone.run();
+        LOG.info("took over from process {}", predecessorPid);
+        if (connected) {
+            Thread thread = new Thread(() -> followDrain(parts), "millrace-predecessor");
+            thread.setDaemon(true);
+            thread.start();
+        } else {
+            disconnect();
+        }
+    }
+
+    private void followDrain(List<UpgradePart> parts) {
+        try {
+            channel.timeout(NO_LIMIT);
+            channel.send(TransferMessage.of(UpgradeProtocol.DONE));
+            while (true) {
+                deliver(channel.receive(), parts);
+            }
+        } catch (IOException ended) {
+            LOG.info("the old process {} has ended", predecessorPid);
+        } finally {
+            disconnect();
+        }
+    }
+
+    private void disconnect() {
+        channel.close();
+        predecessorExit.complete(null);
+    }
+
+    private void receiveUntil(String end, List<UpgradePart> parts) throws IOException {
+        for (TransferMessage message = channel.receive(); !message.kind().equals(end); message = channel.receive()) {
+            deliver(message, parts);
+        }
+    }
+
+    /* A message that no part takes is for a feature that the file no longer has, or from a later release. */
+    private void deliver(TransferMessage message, List<UpgradePart> parts) throws IOException {
+        try {
+            for (UpgradePart part : parts) {
+                if (part.receive(message)) {
+                    break;
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            if (inheritance.waiting()) {
+                throw new IOException("cannot take over the " + message.kind() + ": " + e, e);
+            }
+            LOG.error("cannot take over the {} of the old process", message.kind(), e);
+        } finally {
+            message.discard();
+        }
+    }
+
+    /** Tells the predecessor why this process cannot start. */
+    void fail(int exitCode, String reason) {
+        try {
+            channel.send(new Result(exitCode, reason).message());
+        } catch (IOException e) {
+            LOG.debug("cannot report the failure to the old process: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.millrace.proxy.cli.upgrade;
+
+import java.util.List;
+import java.time.Duration;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import java.util.stream.Stream;
+import io.millrace.proxy.net.loop.NanoClock;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
+import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import java.net.SocketTimeoutException;
+
+/** The successor as the old process sees it: a child process and, once that has connected, a channel. */
+@NullMarked
+final class SuccessorProcess implements TransferSink {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SuccessorProcess.class);
+    private static final String KILL_FIRST = "1000";
+    private static final int KILLED = 128 + 9;
+    private static final long EXIT_WAIT_SECONDS = 2;
+
+    private final Process process;
+    private final CompletableFuture<TransferChannel> connection = new CompletableFuture<>();
+    private volatile long pid;
+    private long deadlineNanos;
+    private Duration limit;
+
+    /** The child keeps this process's directory, output and limits. */
+    SuccessorProcess(Request request, List<String> arguments, Path socket) throws UpgradeFailure {
+        ProcessBuilder builder = new ProcessBuilder(
+                        Stream.concat(request.command().stream(), arguments.stream()).toList())
+                .inheritIO();
+        try {
+            builder.environment().putAll(request.environment());
+            builder.environment().put(UpgradeProtocol.PREDECESSOR_VARIABLE, socket.toString());
+            process = builder.start();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UpgradeFailure("the node cannot start its successor: " + e.getMessage());
+        }
+        pid = process.pid();
+        setOomScore(KILL_FIRST);
+        limit = request.timeout();
+        deadlineNanos = NanoClock.now() + limit.toNanos();
+        var unused = process.onExit().thenRun(() -> connection.completeExceptionally(new IOException("it has ended")));
+    }
+
+    long pid() {
+        return pid;
+    }
+
+    /** Takes a connection to the upgrade socket if it is the child's, or that of a process which a wrapper script has started. */
+    boolean adopt(TransferChannel channel) throws IOException {
+        long peer = channel.peer().pid();
+        if (connection.isDone()
+                || (peer != process.pid() && process.descendants().noneMatch(each -> each.pid() == peer))) {
+            return false;
+        }
+        pid = peer;
+        return connection.complete(channel);
+    }
+
+    /** Until this is called, the kernel ends the successor first when memory runs out. */
+    void restoreOomScore() {
+        setOomScore(KernelFiles.text(Path.of("/proc/self/oom_score_adj")));
+    }
+
+    private void setOomScore(String score) {
+        try {
+            Files.writeString(Path.of("/proc", String.valueOf(pid), "oom_score_adj"), score);
+        } catch (IOException e) {
+            LOG.debug("cannot set the successor's oom_score_adj: {}", e.toString());
+        }
+    }
+
+    /** Gives the steps from here on this much time together. */
+    void within(Duration next) {
+        limit = next;
+        deadlineNanos = NanoClock.now() + next.toNanos();
+    }
+
+    @Override
+    public void send(TransferMessage message) throws IOException {
+        channel().send(message);
+    }
+
+    /** Waits for the successor to report a step, or its failure. */
+    TransferMessage await(String step) throws IOException, UpgradeFailure {
+        TransferMessage message = channel().receive();
+        if (message.kind().equals(UpgradeProtocol.RESULT)) {
+            Result result = Result.of(message);
+            throw new UpgradeFailure(result.exitCode(), "the successor cannot start:\n" + result.text());
+        }
+        return UpgradeProtocol.expect(step, message);
+    }
+
+    private TransferChannel channel() throws IOException {
+        try {
+            TransferChannel channel = connection.get(deadlineNanos - NanoClock.now(), TimeUnit.NANOSECONDS);
+            channel.timeout(Duration.ofNanos(deadlineNanos - NanoClock.now()));
+            return channel;
+        } catch (TimeoutException e) {
+            throw new SocketTimeoutException("it has not connected");
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
+    }
+
+    /** Says what a failure of the channel means. */
+    String explain(IOException failure) throws InterruptedException {
+        if (failure instanceof SocketTimeoutException) {
+            return "did not respond within " + limit.toSeconds() + " s";
+        }
+        if (!process.waitFor(EXIT_WAIT_SECONDS, TimeUnit.SECONDS)) {
+            return "failed (" + failure.getMessage() + ")";
+        }
+        return process.exitValue() == KILLED
+                ? "was killed (SIGKILL, perhaps for lack of memory)"
+                : "exited with code " + process.exitValue() + " (the node's log has its output)";
+    }
+
+    /** Threading: any thread. */
+    void kill() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+    }
+
+    /** Kills it and waits until it can take no more clients. */
+    void end() throws InterruptedException {
+        kill();
+        process.waitFor(EXIT_WAIT_SECONDS, TimeUnit.SECONDS);
+        var unused = connection.thenAccept(TransferChannel::close);
+    }
+}

@@ -1,0 +1,162 @@
+package io.millrace.proxy.cli.upgrade;
+
+import java.util.stream.IntStream;
+import java.util.List;
+import java.time.Duration;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.util.ArrayList;
+import java.util.Collection;
+import org.jspecify.annotations.NullMarked;
+import java.io.IOException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.nio.file.Path;
+
+/**
+ * The messages that steer an upgrade; docs/internals/ARCHITECTURE.md shows their order. The node states the highest version that it
+ * speaks, and the other side names the one to use. Every later release must speak version 1.
+ */
+@NullMarked
+final class UpgradeProtocol {
+
+    static final int VERSION = 1;
+
+    /** Has the path of the predecessor's socket in the environment of a successor. */
+    static final String PREDECESSOR_VARIABLE = "MILLRACE_PREDECESSOR";
+
+    // From the node to whoever connects, and between the command and the node.
+    static final String GREETING = "node";
+    static final String REQUEST = "upgrade";
+    static final String PROGRESS = "progress";
+    static final String RESULT = "result";
+
+    // From the successor. It may send a result in place of any of them.
+    static final String SUCCESSOR = "successor";
+    static final String WARM = "warm";
+    static final String STARTED = "started";
+    static final String SERVING = "serving";
+    static final String DONE = "done";
+
+    // To the successor, each after the messages of one step. It returns COPIED.
+    static final String OFFERED = "offered";
+    static final String COPIED = "copied";
+    static final String PAUSED = "paused";
+    static final String RELEASED = "released";
+
+    /** The exit code when no running node can hand over, so that a restart is the alternative. */
+    static final int CANNOT_HAND_OVER = 3;
+
+    /** A string of the protocol has at most 65,535 bytes. */
+    private static final int MAX_TEXT_CHARS = 20_000;
+
+    private UpgradeProtocol() {}
+
+    /** @param busy whether an upgrade of the node is running */
+    record Greeting(int version, String release, Path file, boolean busy) {
+
+        TransferMessage message() {
+            return TransferMessage.of(GREETING, out -> {
+                out.writeInt(version);
+                out.writeUTF(release);
+                out.writeUTF(file.toString());
+                out.writeBoolean(busy);
+            });
+        }
+
+        static Greeting of(TransferMessage message) throws IOException {
+            DataInputStream in = expect(GREETING, message).body();
+            return new Greeting(in.readInt(), in.readUTF(), Path.of(in.readUTF()), in.readBoolean());
+        }
+    }
+
+    /**
+     * @param command starts Millrace; the node adds its own arguments
+     * @param environment the variables to add to those of the node
+     * @param drain null for the node's shutdown grace
+     */
+    record Request(
+            List<String> command, Map<String, String> environment, Duration timeout, @Nullable Duration drain) {
+
+        TransferMessage message() {
+            return TransferMessage.of(REQUEST, out -> {
+                out.writeInt(VERSION);
+                writeAll(command, out);
+                writeAll(environment.keySet(), out);
+                writeAll(environment.values(), out);
+                out.writeLong(timeout.toMillis());
+                out.writeLong(drain == null ? -1 : drain.toMillis());
+            });
+        }
+
+        static Request of(TransferMessage message) throws IOException {
+            DataInputStream in = versioned(expect(REQUEST, message));
+            List<String> command = readAll(in);
+            List<String> names = readAll(in);
+            List<String> values = readAll(in);
+            long timeoutMillis = in.readLong();
+            long drainMillis = in.readLong();
+            if (command.isEmpty() || names.size() != values.size() || timeoutMillis <= 0) {
+                throw new IOException("the request is malformed");
+            }
+            Map<String, String> environment = new HashMap<>();
+            IntStream.range(0, names.size()).forEach(i -> environment.put(names.get(i), values.get(i)));
+            return new Request(
+                    command,
+                    environment,
+                    Duration.ofMillis(timeoutMillis),
+                    drainMillis < 0 ? null : Duration.ofMillis(drainMillis));
+        }
+    }
+
+    /** The exit code of the command, and its last lines. */
+    record Result(int exitCode, String text) {
+
+        TransferMessage message() {
+            return TransferMessage.of(RESULT, out -> {
+                out.writeInt(exitCode);
+                out.writeUTF(text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)));
+            });
+        }
+
+        static Result of(TransferMessage message) throws IOException {
+            DataInputStream in = expect(RESULT, message).body();
+            return new Result(in.readInt(), in.readUTF());
+        }
+    }
+
+    static TransferMessage expect(String kind, TransferMessage message) throws IOException {
+        if (!message.kind().equals(kind)) {
+            message.discard();
+            throw new IOException("got the message \"" + message.kind() + "\" (expected: " + kind + ")");
+        }
+        return message;
+    }
+
+    /** The rest of a body that begins with the version of the protocol. */
+    static DataInputStream versioned(TransferMessage message) throws IOException {
+        DataInputStream in = message.body();
+        int version = in.readInt();
+        if (version != VERSION) {
+            throw new IOException("version " + version + " of the upgrade protocol (expected: " + VERSION + ")");
+        }
+        return in;
+    }
+
+    private static void writeAll(Collection<String> texts, DataOutputStream out) throws IOException {
+        out.writeInt(texts.size());
+        for (String text : texts) {
+            out.writeUTF(text);
+        }
+    }
+
+    private static List<String> readAll(DataInputStream in) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            texts.add(in.readUTF());
+        }
+        return texts;
+    }
+}

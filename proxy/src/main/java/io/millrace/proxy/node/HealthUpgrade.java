@@ -1,0 +1,141 @@
+package io.millrace.proxy.node;
+
+import io.millrace.healthcheck.tier.FailbackProgress;
+import java.io.IOException;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.name.HostNames;
+import io.millrace.proxy.net.transfer.Inheritance;
+import java.util.Map;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.net.InetAddress;
+import java.util.List;
+import io.millrace.healthcheck.pool.PoolMemory;
+import io.millrace.healthcheck.outlier.OngoingEjection;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.healthcheck.Health;
+import java.util.HashMap;
+import io.millrace.proxy.net.transfer.TransferSink;
+import java.util.ArrayList;
+import io.millrace.healthcheck.name.KnownName;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.healthcheck.outlier.Decision;
+import java.io.DataInput;
+import java.io.DataOutput;
+
+/** Passes on the verdicts, ejections and failbacks of the pools, and the addresses of host names. */
+@NullMarked
+final class HealthUpgrade implements UpgradePart {
+
+    private static final String POOL = "pool health";
+    private static final String HOST_NAME = "host name";
+
+    private final NodeHealth health;
+    private final HostNames hostNames;
+
+    HealthUpgrade(NodeHealth health, HostNames hostNames) {
+        this.health = health;
+        this.hostNames = hostNames;
+    }
+
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        for (Map.Entry<String, PoolMemory> pool : health.monitor().memories().entrySet()) {
+            successor.send(TransferMessage.of(POOL, out -> {
+                out.writeUTF(pool.getKey());
+                write(pool.getValue(), out);
+            }));
+        }
+        for (Map.Entry<String, KnownName> name : hostNames.known().entrySet()) {
+            successor.send(TransferMessage.of(HOST_NAME, out -> {
+                out.writeUTF(name.getKey());
+                out.writeInt(name.getValue().addresses().size());
+                for (InetAddress address : name.getValue().addresses()) {
+                    out.writeByte(address.getAddress().length);
+                    out.write(address.getAddress());
+                }
+            }));
+        }
+    }
+
+    /** The successor raises the alarms from here on. */
+    @Override
+    public void release(TransferSink successor) {
+        health.stopAlarms();
+    }
+
+    /** Call it before the node has pools. */
+    void inherit(Inheritance inheritance) throws IOException {
+        Map<String, PoolMemory> pools = new HashMap<>();
+        for (TransferMessage message : inheritance.take(POOL)) {
+            DataInput in = message.body();
+            pools.put(in.readUTF(), read(in));
+        }
+        Map<String, List<InetAddress>> names = new HashMap<>();
+        for (TransferMessage message : inheritance.take(HOST_NAME)) {
+            DataInput in = message.body();
+            List<InetAddress> addresses = new ArrayList<>();
+            names.put(in.readUTF(), addresses);
+            for (int left = in.readInt(); left > 0; left--) {
+                byte[] address = new byte[in.readUnsignedByte()];
+                in.readFully(address);
+                addresses.add(InetAddress.getByAddress(address));
+            }
+        }
+        health.monitor().inherit(pools);
+        hostNames.inherit(names);
+    }
+
+    static void write(PoolMemory memory, DataOutput out) throws IOException {
+        out.writeLong(memory.atNanos());
+        out.writeInt(memory.members().size());
+        for (Map.Entry<String, PoolMemory.KnownMember> member : memory.members().entrySet()) {
+            out.writeUTF(member.getKey());
+            out.writeUTF(member.getValue().health().name());
+            out.writeInt(member.getValue().tier());
+        }
+        out.writeInt(memory.ejections().size());
+        for (OngoingEjection ejection : memory.ejections()) {
+            out.writeUTF(ejection.member());
+            out.writeUTF(ejection.zone());
+            out.writeUTF(ejection.cause().name());
+            out.writeUTF(ejection.reason());
+            out.writeInt(ejection.path());
+            out.writeInt(ejection.times());
+            out.writeLong(ejection.beganNanos());
+            out.writeLong(ejection.lastingNanos());
+        }
+        out.writeInt(memory.failbacks().size());
+        for (FailbackProgress failback : memory.failbacks()) {
+            out.writeInt(failback.tier());
+            out.writeInt(failback.parts());
+            out.writeUTF(failback.phase().name());
+            out.writeLong(failback.remainingNanos());
+        }
+    }
+
+    static PoolMemory read(DataInput in) throws IOException {
+        long atNanos = in.readLong();
+        Map<String, PoolMemory.KnownMember> members = new HashMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            members.put(in.readUTF(), new PoolMemory.KnownMember(Health.valueOf(in.readUTF()), in.readInt()));
+        }
+        List<OngoingEjection> ejections = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            ejections.add(new OngoingEjection(
+                    in.readUTF(),
+                    in.readUTF(),
+                    Decision.Cause.valueOf(in.readUTF()),
+                    in.readUTF(),
+                    in.readInt(),
+                    in.readInt(),
+                    in.readLong(),
+                    in.readLong()));
+        }
+        List<FailbackProgress> failbacks = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            failbacks.add(new FailbackProgress(
+                    in.readInt(), in.readInt(), FailbackProgress.Phase.valueOf(in.readUTF()), in.readLong()));
+        }
+        return new PoolMemory(atNanos, members, ejections, failbacks);
+    }
+}

@@ -1,0 +1,56 @@
+package io.millrace.proxy.cli.upgrade;
+
+import java.io.IOException;
+import java.util.List;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import java.time.Duration;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import io.millrace.proxy.cli.Main;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Path;
+
+/**
+ * A real successor that sends itself a signal when a chosen message of the protocol is due. It stands between the predecessor's socket
+ * and its own side. Arguments: the predecessor's socket, the kind of the message, the signal, and those of Millrace.
+ */
+public final class FailingSuccessor {
+
+    /** The last message of each turn; the node speaks first. */
+    private static final List<String> TURNS = List.of("node", "warm", "offered", "started", "copied", "copied", "paused");
+
+    private FailingSuccessor() {}
+
+    public static void main(String[] args) throws Exception {
+        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(System.getenv(UpgradeProtocol.PREDECESSOR_VARIABLE)));
+        new Thread(() -> {
+                    try {
+                        relay(new TransferChannel(server.accept()), Path.of(args[0]), args[1]);
+                        new ProcessBuilder("kill", "-" + args[2], String.valueOf(ProcessHandle.current().pid())).start();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                })
+                .start();
+        Main.main(Arrays.copyOfRange(args, 3, args.length));
+    }
+
+    private static void relay(TransferChannel successor, Path socket, String last) throws IOException {
+        List<TransferChannel> sides = List.of(TransferChannel.connect(socket), successor);
+        sides.forEach(side -> side.timeout(Duration.ofMinutes(1)));
+        for (int turn = 0; turn < TURNS.size(); turn++) {
+            for (String kind = ""; !kind.equals(TURNS.get(turn)); ) {
+                TransferMessage message = sides.get(turn % 2).receive();
+                kind = message.kind();
+                if (kind.equals(last)) {
+                    return;
+                }
+                sides.get(1 - turn % 2).send(message);
+            }
+        }
+    }
+}

@@ -1,0 +1,265 @@
+package io.millrace.proxy.cli.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.net.InetAddress;
+import java.util.Map;
+import io.millrace.proxy.testing.NotifySocket;
+import java.time.Duration;
+import java.net.InetSocketAddress;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
+import io.millrace.proxy.testing.RawClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import io.millrace.proxy.cli.Main;
+import io.millrace.proxy.testing.Await;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.io.StringWriter;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** Upgrades of real processes: the ways in which a successor can fail, and the refusals. */
+@Tag("lab")
+final class UpgradeCommandIT {
+
+    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+
+    private record Outcome(int exitCode, String text) {}
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private RecordingBackend backend;
+
+    private final List<ProcessHandle> processes = new ArrayList<>();
+    private Map<String, String> environment;
+    private InetSocketAddress web;
+    private Path file;
+    private String config;
+
+    @BeforeEach
+    void writeFile() throws IOException {
+        backend = RecordingBackend.start(BackendScript.ok("hello"));
+        web = new InetSocketAddress(InetAddress.getLoopbackAddress(), ReservedPort.next());
+        environment = Map.of(SocketDirectories.VARIABLE, directory.resolve("run").toString());
+        config = """
+                node: { workers: 2, state-dir: state }
+                listeners: [ { name: web, bind: "127.0.0.1:%d", protocol: http, pool: p } ]
+                pools: [ { name: p, endpoints: [ "%s" ] } ]
+                """.formatted(web.getPort(), backend.address());
+        file = Files.writeString(directory.resolve("lb.yaml"), config);
+    }
+
+    @AfterEach
+    void endProcesses() {
+        for (ProcessHandle process : processes) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+
+    private static List<String> java(Class<?> main) {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dmillrace.rehearsal.exchanges=0",
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName());
+    }
+
+    private Process start(Map<String, String> more, String... wrapper) throws IOException {
+        List<String> command = new ArrayList<>(List.of(wrapper));
+        command.addAll(java(Main.class));
+        command.addAll(List.of("run", file.toString()));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile());
+        builder.environment().putAll(environment);
+        builder.environment().putAll(more);
+        Process node = builder.start();
+        processes.add(node.toHandle());
+        Await.until(BOUND, this::log, () -> !ownSockets().isEmpty());
+        return node;
+    }
+
+    private List<Path> ownSockets() {
+        return SocketDirectories.sockets(environment).stream()
+                .filter(socket -> socket.startsWith(directory))
+                .toList();
+    }
+
+    private String log() {
+        return KernelFiles.text(directory.resolve("log"));
+    }
+
+    private Outcome upgrade(List<String> command, Duration timeout) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        int exitCode = new UpgradeClient(file, null, environment).run(command, timeout, BOUND, out, out);
+        Matcher started = Pattern.compile("started process (\\d+)").matcher(text.toString());
+        if (started.find()) {
+            ProcessHandle.of(Long.parseLong(started.group(1))).ifPresent(processes::add);
+        }
+        return new Outcome(exitCode, text.toString());
+    }
+
+    private Outcome upgrade() {
+        return upgrade(java(Main.class), BOUND);
+    }
+
+    private Outcome upgradeTo(String kind, String signal) {
+        String script = "real=$%1$s; export %1$s=$0; exec %2$s \"$real\" %3$s %4$s \"$@\""
+                .formatted(
+                        UpgradeProtocol.PREDECESSOR_VARIABLE,
+                        java(FailingSuccessor.class).stream().map(word -> "'" + word + "'").collect(Collectors.joining(" ")),
+                        kind,
+                        signal);
+        return upgrade(List.of("sh", "-c", script, directory.resolve(kind + signal).toString()), BOUND);
+    }
+
+    private static void assertFailed(Outcome outcome, int exitCode, String reason) {
+        assertThat(outcome.text()).contains(reason);
+        assertThat(outcome.exitCode()).as(outcome.text()).isEqualTo(exitCode);
+    }
+
+    /** Opens a connection for each request until {@code stop} is set, and fails with the first that is not served. */
+    private CompletableFuture<Long> load(AtomicBoolean stop) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    long served = 0;
+                    while (!stop.get()) {
+                        try (RawClient client = RawClient.connect(web)) {
+                            assertThat(client.exchange(GET).text()).isEqualTo("hello");
+                            served++;
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    }
+                    return served;
+                },
+                task -> new Thread(task, "load").start());
+    }
+
+    @Test
+    void noRequestFailsWhereverTheSuccessorFailsNorWhenOneTakesOver() throws Exception {
+        try (NotifySocket systemd = new NotifySocket(directory.resolve("notify").toString())) {
+            Process old = start(Map.of("NOTIFY_SOCKET", directory.resolve("notify").toString()));
+            assertThat(systemd.await(this::log)).isEqualTo("READY=1");
+            AtomicBoolean stop = new AtomicBoolean();
+            CompletableFuture<Long> served = load(stop);
+            try {
+                failInEveryWay();
+                assertThat(old.descendants()).isEmpty();
+
+                Outcome outcome = upgrade();
+
+                assertThat(outcome.exitCode()).as(outcome.text() + log()).isZero();
+                long successor = processes.get(processes.size() - 1).pid();
+                assertThat(outcome.text())
+                        .endsWith("upgraded: process " + successor + " took over from process " + old.pid() + "\n");
+                assertThat(systemd.await(this::log)).isEqualTo("MAINPID=" + successor);
+                assertThat(old.onExit()).succeedsWithin(BOUND).returns(0, Process::exitValue);
+                assertThat(KernelFiles.text(Path.of("/proc/" + successor + "/oom_score_adj")))
+                        .isEqualTo(KernelFiles.text(Path.of("/proc/self/oom_score_adj")));
+                assertThat(ownSockets()).singleElement().asString().contains("upgrade-" + successor + "-");
+            } finally {
+                stop.set(true);
+            }
+            assertThat(served.join()).isPositive();
+        }
+    }
+
+    private void failInEveryWay() throws IOException {
+        assertFailed(upgrade(List.of("/no/such/millrace"), BOUND), 1, "cannot start its successor");
+        assertFailed(upgrade(List.of("sh", "-c", "exit 7"), BOUND), 1, "the successor exited with code 7");
+        assertFailed(
+                upgrade(List.of("sh", "-c", "kill -STOP $$"), Duration.ofMillis(100)), 1, "did not respond within");
+        Files.writeString(file, config.replace("pool: p", "pool: q"));
+        assertFailed(upgrade(), 2, "lb.yaml:2:");
+        Files.writeString(file, config + "admin: { bind: \"" + backend.address() + "\" }");
+        assertFailed(upgrade(), 1, "admin: cannot bind");
+        Files.writeString(file, config);
+        String killed = "was killed (SIGKILL, perhaps for lack of memory) while it ";
+        assertFailed(upgradeTo("warm", "KILL"), 1, killed + "read the file");
+        assertFailed(upgradeTo("offered", "KILL"), 1, killed + "started");
+        assertFailed(upgradeTo("started", "KILL"), 1, killed + "started");
+        assertFailed(upgradeTo("copied", "KILL"), 1, killed + "copied the state");
+        assertFailed(upgradeTo("paused", "KILL"), 1, "while it took over the sockets");
+        assertFailed(upgradeTo("paused", "STOP"), 1, "did not respond within 5 s while it took over the sockets");
+    }
+
+    @Test
+    void aSecondUpgradeWaitsForTheProcessThatStillDrains() throws Exception {
+        Process first = start(Map.of());
+        try (RawClient slow = RawClient.connect(web)) {
+            slow.sendSeen("GET / HTTP/1.1\r\n");
+            assertThat(upgrade().exitCode()).as(this::log).isZero();
+
+            assertFailed(upgrade(java(Main.class), Duration.ofMillis(100)), 1, "process " + first.pid() + " of the last upgrade is still draining");
+
+            assertThat(slow.exchange("Host: a\r\n\r\n").text()).isEqualTo("hello");
+        }
+        assertThat(upgrade().exitCode()).as(this::log).isZero();
+    }
+
+    @Test
+    void aStopEndsAnUpgradeAndItsSuccessor() throws Exception {
+        Process node = start(Map.of());
+        CompletableFuture<Outcome> outcome =
+                CompletableFuture.supplyAsync(() -> upgrade(List.of("sh", "-c", "kill -STOP $$"), BOUND));
+        Await.until(BOUND, this::log, () -> log().contains("upgrade: started process"));
+        ProcessHandle successor = node.children().findFirst().orElseThrow();
+        assertFailed(upgrade(), 1, "an upgrade of this node is running already");
+
+        node.destroy();
+
+        assertFailed(outcome.join(), 1, "the node is stopping");
+        assertThat(node.onExit()).succeedsWithin(BOUND).returns(0, Process::exitValue);
+        assertThat(successor.isAlive()).isFalse();
+        assertThat(ownSockets()).isEmpty();
+        assertFailed(upgrade(), 3, "no node runs " + file);
+    }
+
+    @Test
+    void theMainProcessOfAContainerRefusesAndAnotherUserCannotConnect() throws Exception {
+        assumeTrue(KernelFiles.uid("self") == 0, "needs root");
+        start(Map.of(), "unshare", "--pid", "--fork", "--kill-child");
+        assertFailed(upgrade(), 3, "main process of a container, which would end with it; replace the container");
+
+        Path socket = ownSockets().get(0);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        assertThat(Files.getPosixFilePermissions(socket)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThat(greetingFor(0, socket)).contains("lb.yaml");
+        assertThat(greetingFor(65534, socket)).isEmpty();
+    }
+
+    private static String greetingFor(int uid, Path socket) throws IOException {
+        Process curl = new ProcessBuilder(
+                        "setpriv", "--reuid=" + uid, "curl", "-s", "--http0.9", "--unix-socket", socket.toString(), "http://a/")
+                .start();
+        return new String(curl.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    }
+}
