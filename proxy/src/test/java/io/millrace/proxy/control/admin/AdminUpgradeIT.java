@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.config.ConfigReader;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The admin listener in an upgrade. */
 @Tag("lab")
 @Timeout(120)
+@ExpectedLog("POOL_EMPTY")
 @ExtendWith(CleanState.class)
 @NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "an upgrade needs epoll")
 class AdminUpgradeIT {
