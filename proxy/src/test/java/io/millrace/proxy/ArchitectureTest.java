@@ -47,7 +47,7 @@ class ArchitectureTest {
             node.admin node
             feature
             control control.client control.admin control.report control.decision
-            traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h2 traffic.accesslog
+            traffic.upgrade traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream
             net.egress net.proxyprotocol net.tls net.bandwidth net.socket net.transfer net.loop

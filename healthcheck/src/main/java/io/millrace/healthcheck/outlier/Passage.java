@@ -49,6 +49,20 @@ public final class Passage {
         stripe.add(Stripe.WAITING, 1);
     }
 
+    /** Goes on with a connection that another process has opened: it is in flight, but no news of the endpoint. */
+    public void resume(Traffic through, int stripeIndex, long nowNanos) {
+        assert state == State.OVER;
+        state = State.ANSWERED;
+        answer = null;
+        traffic = through;
+        stripe = through.stripe(stripeIndex, nowNanos);
+        begunNanos = nowNanos;
+        sentNanos = nowNanos;
+        errorCounted = false;
+        excused = false;
+        stripe.add(Stripe.IN_FLIGHT, 1);
+    }
+
     /** From here on it is the endpoint that takes time, and no longer the connect or the rest of the request. */
     public void sent(long nowNanos) {
         sentNanos = nowNanos;

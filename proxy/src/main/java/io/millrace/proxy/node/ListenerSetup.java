@@ -42,7 +42,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
         }
         PoolRoute only = listener.pool() == null
                 ? null
-                : route(listener.pool(), told.tallies().ofAll(listener));
+                : route(RouteTallies.ANY, listener.pool(), told.tallies().ofAll(listener));
         TcpSettings tcp = new TcpSettings(only, listener.limits().bufferBytes(), told.logOrNull(listener));
         return new ListenerSettings.Tcp(listener.maxConnections(), entrance, tcp);
     }
@@ -69,7 +69,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
         boolean byName = listener.protocol() == Protocol.TLS || listener.protocol() == Protocol.TLS_PASSTHROUGH;
         return byName
                 ? new ServerNames(RouteTables.of(
-                        listener, route -> route(route.pool(), told.tallies().of(listener, route))))
+                        listener, route -> route(route.label(), route.pool(), told.tallies().of(listener, route))))
                 : null;
     }
 
@@ -95,8 +95,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
                 tracingOrNull(listener));
     }
 
-    private PoolRoute route(String pool, Tally tally) {
-        return new PoolRoute(pools.named(pool), tally);
+    private PoolRoute route(String label, String pool, Tally tally) {
+        return new PoolRoute(label, pools.named(pool), tally);
     }
 
     private Tracing tracingOrNull(ListenerConfig listener) {

@@ -33,6 +33,7 @@ import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.listener.Admission;
+import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.table.SessionTable;
 import io.netty.channel.EventLoop;
@@ -71,6 +72,7 @@ public final class Node {
     private final NodeTls tls;
     private final NodeLogs logs;
     private final NodeListeners listeners;
+    private final ConnectionTransfer connections;
     private final NodeSessions sessions;
     private final NodeMeters nodeMeters;
     /** Set once, as soon as the rest of the node is constructed. */
@@ -120,6 +122,8 @@ public final class Node {
                 .toList());
         logs = new NodeLogs(count, next -> this.features.collect(part -> part.logs(next)));
         listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener(), inheritance);
+        connections = new ConnectionTransfer(
+                workers, new ConnectionAdopter(workers, admission, () -> this.inForce, () -> this.snapshot)::adopt);
         sessions = new NodeSessions(node.name(), count);
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
@@ -384,7 +388,7 @@ public final class Node {
 
     /** The parts that pass something to a successor, in the order of each step. */
     public List<UpgradePart> upgradeParts() {
-        List<UpgradePart> parts = new ArrayList<>(List.of(listeners));
+        List<UpgradePart> parts = new ArrayList<>(List.of(listeners, connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
         parts.add(new SecretsUpgrade(() -> snapshot));

@@ -20,7 +20,7 @@ record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scopes) {
     static final RouteTallies NONE = new RouteTallies(Map.of(), Map.of());
 
     /** Of the route without host and path, and of what has no route. */
-    private static final String ANY = "*";
+    static final String ANY = "*";
 
     static final String UNROUTED = "-";
 
@@ -67,6 +67,10 @@ record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scopes) {
 
     Tally of(ListenerConfig listener, RouteConfig route) {
         return byName.get(new Name(listener.name(), route.label()));
+    }
+
+    Tally ofOrNull(String listener, String route) {
+        return byName.get(new Name(listener, route));
     }
 
     /** Of a listener whose connections all go one way. */

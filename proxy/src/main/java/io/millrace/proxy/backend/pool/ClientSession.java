@@ -266,6 +266,25 @@ public final class ClientSession extends Deadline {
         worker.setDeadline(this, table.useNanos());
     }
 
+    /** The session that it keeps in use; null for none. */
+    public StickySession inUseOrNull() {
+        return kind == null || bound == NONE ? null : new StickySession(table.on(), kind, key, bound);
+    }
+
+    /** Keeps a session in use that another process has begun. Returns null if the pool has no table for it. */
+    public static ClientSession resumeOrNull(Worker worker, Pool pool, StickySession sticky) {
+        if (!(pool.affinityOrNull() instanceof TableAffinity table) || table.on() != sticky.on()) {
+            return null;
+        }
+        ClientSession session = new ClientSession(worker);
+        session.beginUnrecognised(pool, table);
+        session.kind = sticky.kind();
+        session.key = sticky.key();
+        session.bound = sticky.endpoint();
+        session.prolong();
+        return session;
+    }
+
     /** What has become of it so far; null for nothing. */
     public AffinityOutcome outcomeOrNull() {
         return outcome;

@@ -103,6 +103,12 @@ public final class EndpointLimiter {
         return true;
     }
 
+    /** Takes a slot even above the limit, for a connection that is already open. */
+    synchronized void occupy(EndpointSlot slot, Pool pool, Endpoint endpoint) {
+        adoptFirst(pool);
+        hold(slot, endpoint);
+    }
+
     /** Gives up the slot or the place in the queue, whichever {@code slot} has. */
     synchronized void release(EndpointSlot slot) {
         if (slot.state == State.QUEUED) {

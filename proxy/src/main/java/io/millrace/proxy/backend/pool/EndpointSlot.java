@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
+import java.util.Objects;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
@@ -36,7 +37,8 @@ public final class EndpointSlot extends Deadline {
 
     private final Worker worker;
     private final EndpointLimiter limiter;
-    private final Waiter waiter;
+    /** Null for a slot that never waits. */
+    private final @Nullable Waiter waiter;
 
     State state = State.IDLE;
 
@@ -63,10 +65,17 @@ public final class EndpointSlot extends Deadline {
     private long waitBeganNanos;
     private long waitedNanos;
 
-    public EndpointSlot(Worker worker, Pool pool, Waiter waiter) {
+    public EndpointSlot(Worker worker, Pool pool, @Nullable Waiter waiter) {
         this.worker = worker;
         this.limiter = pool.counters().limiter();
         this.waiter = waiter;
+    }
+
+    /** A slot for a connection that is already open, even above the limit. */
+    public static EndpointSlot occupy(Worker worker, Pool pool, Endpoint endpoint) {
+        EndpointSlot slot = new EndpointSlot(worker, pool, null);
+        slot.limiter.occupy(slot, pool, endpoint);
+        return slot;
     }
 
     /**
@@ -155,18 +164,18 @@ public final class EndpointSlot extends Deadline {
         waiting = false;
         waitedNanos += worker.nowNanos() - waitBeganNanos;
         if (held != null && pinnedTo != null) {
-            waiter.onSlot(held);
+            Objects.requireNonNull(waiter).onSlot(held);
             return;
         }
         granted = held != null;
-        waiter.onPickAgain(current);
+        Objects.requireNonNull(waiter).onPickAgain(current);
     }
 
     @Override
     protected void onDeadline() {
         if (limiter.tryExpire(this)) {
             waiting = false;
-            waiter.onQueueTimeout();
+            Objects.requireNonNull(waiter).onQueueTimeout();
         }
     }
 }

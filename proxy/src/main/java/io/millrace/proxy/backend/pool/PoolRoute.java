@@ -2,5 +2,9 @@ package io.millrace.proxy.backend.pool;
 
 import io.millrace.proxy.stats.tally.Tally;
 
-/** Where a route of a listener leads, and what has come of all that took it. */
-public record PoolRoute(Pool pool, Tally tally) {}
+/**
+ * Where a route of a listener leads, and what has come of all that took it.
+ *
+ * @param label the route's name in metrics
+ */
+public record PoolRoute(String label, Pool pool, Tally tally) {}

@@ -218,6 +218,10 @@ public final class Pools {
         return pool;
     }
 
+    public Pool namedOrNull(String name) {
+        return byName.get(name);
+    }
+
     public Collection<Pool> all() {
         return byName.values();
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.bandwidth;
 
+import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup.Direction;
 import io.millrace.proxy.net.loop.Deadline;
@@ -359,6 +360,18 @@ public final class ThrottledSocket extends TcpSocket implements SocketHandler {
     @Override
     public void keepAlive(TcpKeepalive keepalive) {
         lower.keepAlive(keepalive);
+    }
+
+    @Override
+    public boolean movable() {
+        return !failed && lower.movable();
+    }
+
+    @Override
+    public DetachedSocket detach() {
+        DetachedSocket detached = lower.detach().below(unsent, unread);
+        dropHeld();
+        return detached;
     }
 
     @Override

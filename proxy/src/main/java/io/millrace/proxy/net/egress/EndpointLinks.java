@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.egress;
 
+import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.net.loop.Worker;
 import java.net.InetSocketAddress;
@@ -124,6 +125,21 @@ public final class EndpointLinks {
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(LinkUse.DRAINED);
+    }
+
+    /** Gives a lease to a socket that another process has connected over {@code link}, if the endpoint still has that link. */
+    public void adopt(Worker worker, TcpSocket socket, String link) {
+        LinkSelection current = selection;
+        for (LinkPath path : current.published().keySet()) {
+            if (path.link().name().equals(link)) {
+                LinkLease lease = new LinkLease(this, path, path.sourceOf(socket.localAddress()), worker, false);
+                lease.connected(socket);
+                socket.account(lease);
+                if (lease.follow(current, false)) {
+                    lease.notifyUser(closeOnDown);
+                }
+            }
+        }
     }
 
     /** When a link joins the preferred ones, all keep-alive connections are retired, or it would get no traffic. */

@@ -60,6 +60,12 @@ public final class LinkLease implements SocketAccount {
         return socket.account() instanceof LinkLease lease ? lease : null;
     }
 
+    /** The name of the link of a backend socket; null if it uses none. */
+    public static @Nullable String linkName(TcpSocket socket) {
+        LinkLease lease = of(socket);
+        return lease == null ? null : lease.path.link().name();
+    }
+
     /** Sets who is told about the link of {@code socket}, if it has one. */
     public static void watch(TcpSocket socket, @Nullable User user) {
         LinkLease lease = of(socket);

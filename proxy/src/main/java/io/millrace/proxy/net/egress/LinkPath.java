@@ -1,5 +1,7 @@
 package io.millrace.proxy.net.egress;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.ByteCounts;
@@ -62,6 +64,17 @@ final class LinkPath {
 
     boolean has(Source source) {
         return sources.contains(source);
+    }
+
+    /** The source of a socket that is bound to {@code local}. One that is no longer configured counts no ports. */
+    Source sourceOf(InetSocketAddress local) {
+        for (Source source : sources) {
+            InetAddress address = source.binding().source();
+            if (address == null || address.equals(local.getAddress())) {
+                return source;
+            }
+        }
+        return new Source(new SocketBinding(local.getAddress(), null, 0), null);
     }
 
     /** The source addresses in the order to try them: round robin, with those that ran out of ports lately last. */

@@ -10,6 +10,7 @@ public final class ConnectionList {
     private DownstreamConnection head;
     private DownstreamConnection tail;
     private int size;
+    private boolean orderedByAge = true;
     private final List<Walk> walks = new ArrayList<>(1);
 
     public int size() {
@@ -26,6 +27,16 @@ public final class ConnectionList {
         }
         head = connection;
         size++;
+    }
+
+    /** Adds a connection from another process, which may be older than the others. */
+    public void addMoved(DownstreamConnection connection) {
+        orderedByAge = false;
+        add(connection);
+    }
+
+    boolean orderedByAge() {
+        return orderedByAge;
     }
 
     public void remove(DownstreamConnection connection) {

@@ -16,9 +16,14 @@ public abstract class DownstreamConnection implements MemoryHolder {
     private boolean ended;
 
     protected DownstreamConnection(ConnectionOwner owner, Worker worker) {
+        this(owner, worker, 0);
+    }
+
+    /** For a connection that has spent {@code ageNanos} in another process. */
+    protected DownstreamConnection(ConnectionOwner owner, Worker worker, long ageNanos) {
         this.owner = owner;
         this.worker = worker;
-        this.begunNanos = worker.coarseNanos();
+        this.begunNanos = worker.coarseNanos() - ageNanos;
     }
 
     public final ConnectionOwner owner() {
@@ -33,6 +38,9 @@ public abstract class DownstreamConnection implements MemoryHolder {
 
     /** As {@link #drain}, but only for a connection that carries requests. Others go on undisturbed. */
     public void endKeepAlive() {}
+
+    /** A successor serves: sends the client there if that loses no request, and shortens nothing else. Called repeatedly. */
+    public void drainForUpgrade() {}
 
     /** Ends the connection now. */
     public abstract void abort();

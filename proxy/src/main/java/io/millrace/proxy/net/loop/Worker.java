@@ -146,7 +146,13 @@ public final class Worker {
         connections.forEach(DownstreamConnection::endKeepAlive);
     }
 
-    /** Whether {@link #endKeepAlive} was called. Threading: the worker. */
+    /** Makes each HTTP connection end after its next request, for an upgrade. Threading: the worker. */
+    public void drainForUpgrade() {
+        endsKeepAlive = true;
+        connections.forEach(DownstreamConnection::drainForUpgrade);
+    }
+
+    /** Whether {@link #endKeepAlive} or {@link #drainForUpgrade} was called. Threading: the worker. */
     public boolean endsKeepAlive() {
         return endsKeepAlive;
     }

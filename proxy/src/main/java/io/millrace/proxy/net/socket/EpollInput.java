@@ -260,6 +260,26 @@ final class EpollInput {
         }
     }
 
+    /** Whether no failure is known or announced. */
+    boolean intact() {
+        return broken == null && !errorAnnounced;
+    }
+
+    /** Ends a splice from here, and returns what its pipe still holds. */
+    byte[] takeSpliced() {
+        if (splice != null) {
+            splice.sinkGone();
+        }
+        byte[] bytes = new byte[leftover == null ? 0 : (int) leftover.bytes()];
+        int at = 0;
+        while (leftover != null) {
+            int got = receiveLeftover();
+            share.in.readBytes(bytes, at, got);
+            at += got;
+        }
+        return bytes;
+    }
+
     // ---- the source of a splice -----------------------------------------------------------------------------------
 
     boolean maySplice() {

@@ -305,6 +305,13 @@ final class EpollOutput {
         }
     }
 
+    /** Removes and returns what waits in memory. What waits in a pipe goes back to the source of the splice. */
+    byte[] takeUnsent() {
+        byte[] bytes = unsent == null ? new byte[0] : unsent.copy();
+        dropUnsent();
+        return bytes;
+    }
+
     // ---- the sink of a splice -------------------------------------------------------------------------------------
 
     boolean maySplice() {

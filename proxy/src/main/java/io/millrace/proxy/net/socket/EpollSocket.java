@@ -53,6 +53,9 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     /** The heap of a socket with its input, output, addresses and registration. */
     private static final int OBJECT_BYTES = 512;
 
+    /** A socket with more to send moves later, so that its message stays small. */
+    private static final int MAX_MOVED_BYTES = 1 << 20;
+
     private final EpollShare share;
     private final SocketDescriptor descriptor;
     private final EpollInput input;
@@ -70,6 +73,7 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     private boolean begun;
     private boolean failed;
     private boolean roomAsked;
+    private boolean adopted;
 
     private EpollSocket(EpollShare share, SocketDescriptor descriptor) {
         this.share = share;
@@ -85,6 +89,14 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         byte[] from = new byte[share.acceptedFrom[0]];
         System.arraycopy(share.acceptedFrom, 1, from, 0, from.length);
         socket.acceptedFrom = from;
+        return socket;
+    }
+
+    /** As {@link Sockets#adopt}. */
+    static EpollSocket adopted(EpollShare share, DetachedSocket detached) {
+        EpollSocket socket = new EpollSocket(share, SocketDescriptor.adopted(detached.descriptor()));
+        socket.remote = detached.remote();
+        socket.adopted = true;
         return socket;
     }
 
@@ -406,6 +418,23 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         return input.splicing();
     }
 
+    // ---- upgrade --------------------------------------------------------------------------------------------------
+
+    @Override
+    public boolean movable() {
+        return begun && healthy() && (news & OUTPUT_FAILED) == 0 && input.intact() && unsentBytes() <= MAX_MOVED_BYTES;
+    }
+
+    @Override
+    public DetachedSocket detach() {
+        byte[] unread = input.takeSpliced();
+        byte[] unsent = output.takeUnsent();
+        open = false;
+        countNoMore();
+        registration.cancel();
+        return new DetachedSocket(descriptor.intValue(), remoteAddress(), unsent, unread);
+    }
+
     // ---- ends -----------------------------------------------------------------------------------------------------
 
     @Override
@@ -450,6 +479,10 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         connecting = null;
         output.dropUnsent();
         input.close();
+        if (adopted && registration != null) {
+            // The predecessor may not have closed its copy yet, and epoll would go on reporting the closed number.
+            registration.cancel();
+        }
         closeDescriptor();
         if (registration != null) {
             registration.cancel();

@@ -90,6 +90,16 @@ final class SendQueue {
         }
     }
 
+    byte[] copy() {
+        byte[] all = new byte[(int) bytes];
+        int at = 0;
+        for (ByteBuf piece : pieces) {
+            piece.getBytes(piece.readerIndex(), all, at, piece.readableBytes());
+            at += piece.readableBytes();
+        }
+        return all;
+    }
+
     void dropAll() {
         pieces.forEach(ByteBuf::release);
         pieces.clear();

@@ -25,8 +25,17 @@ final class SocketDescriptor extends FileDescriptor {
     private final LinuxSocket calls;
 
     private SocketDescriptor(int number, Calls known) {
+        this(number, known.of(number));
+    }
+
+    private SocketDescriptor(int number, LinuxSocket calls) {
         super(number);
-        this.calls = known.of(number);
+        this.calls = calls;
+    }
+
+    /** Takes over a socket of either family that another process has passed. */
+    static SocketDescriptor adopted(int number) {
+        return new SocketDescriptor(number, LinuxSocket.newSocket(number));
     }
 
     /** Ownership: takes the number over. */

@@ -1,12 +1,12 @@
 package io.millrace.proxy.net.socket;
 
-import java.util.List;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 
 /** The making of sockets, in the way that suits the worker's transport. */
 public final class Sockets {
@@ -43,6 +43,12 @@ public final class Sockets {
             return EpollSocket.connect(worker, address, bufferBytes, binding, account, listener);
         }
         return ChannelSocket.connect(worker, address, bufferBytes, binding, account, listener);
+    }
+
+    /** Takes over a detached socket's descriptor, without its bytes. The socket has not begun. Threading: the worker, on epoll. */
+    public static TcpSocket adopt(Worker worker, DetachedSocket detached) {
+        worker.memory().noteGrowth(CONNECTION_BYTES + detached.heldBytes());
+        return EpollSocket.adopted(EpollShare.of(worker), detached);
     }
 
     /**

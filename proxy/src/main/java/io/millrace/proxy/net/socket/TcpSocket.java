@@ -61,7 +61,7 @@ public abstract class TcpSocket {
         return account;
     }
 
-    final void account(SocketAccount opened) {
+    public final void account(SocketAccount opened) {
         account = opened;
     }
 
@@ -223,6 +223,18 @@ public abstract class TcpSocket {
     /** Whether a {@link #splice} from here is under way. */
     public boolean splicing() {
         return false;
+    }
+
+    // ---- upgrade --------------------------------------------------------------------------------------------------
+
+    /** Whether another process could go on with it now: it is open, has not failed, and has no state such as that of TLS. */
+    public boolean movable() {
+        return false;
+    }
+
+    /** Gives up a {@link #movable} socket. It counts as closed, but neither the peer nor the handler notices anything. */
+    public DetachedSocket detach() {
+        throw new UnsupportedOperationException("detach on " + getClass().getSimpleName());
     }
 
     // ---- ends -----------------------------------------------------------------------------------------------------

@@ -1,5 +1,9 @@
 package io.millrace.proxy.stats.tally;
 
+import java.io.IOException;
+import java.io.DataOutput;
+import java.io.DataInput;
+
 /**
  * The course of one exchange or connection: when each phase began, what was answered, and how many bytes went where.
  *
@@ -108,6 +112,48 @@ public final class Course {
 
     public void end(long nowNanos) {
         endedNanos = nowNanos;
+    }
+
+    // ---- for an upgrade
+
+    /** Writes all but its tallies. Instants become ages, which hold on any clock. The layout is part of the upgrade protocol. */
+    public void writeTo(DataOutput out, long nowNanos) throws IOException {
+        out.writeInt(status);
+        out.writeInt(retries);
+        for (long bytes : new long[] {bytesIn, bytesOut, reportedIn, reportedOut}) {
+            out.writeLong(bytes);
+        }
+        for (long at : new long[] {arrivedNanos, begunNanos, connectNanos, foundNanos, sentNanos, answeredNanos}) {
+            out.writeLong(at == NOT_REACHED ? NOT_REACHED : nowNanos - at);
+        }
+    }
+
+    /** Reads what {@link #writeTo} wrote. {@link #countIn} must follow before it is reported. */
+    public static Course readFrom(DataInput in, long nowNanos) throws IOException {
+        Course course = new Course();
+        course.status = in.readInt();
+        course.retries = in.readInt();
+        course.bytesIn = in.readLong();
+        course.bytesOut = in.readLong();
+        course.reportedIn = in.readLong();
+        course.reportedOut = in.readLong();
+        course.arrivedNanos = readInstant(in, nowNanos);
+        course.begunNanos = readInstant(in, nowNanos);
+        course.connectNanos = readInstant(in, nowNanos);
+        course.foundNanos = readInstant(in, nowNanos);
+        course.sentNanos = readInstant(in, nowNanos);
+        course.answeredNanos = readInstant(in, nowNanos);
+        return course;
+    }
+
+    private static long readInstant(DataInput in, long nowNanos) throws IOException {
+        long ageNanos = in.readLong();
+        return ageNanos == NOT_REACHED ? NOT_REACHED : nowNanos - ageNanos;
+    }
+
+    public void countIn(Tally ofRoute, Tally ofEndpoint) {
+        route = ofRoute;
+        endpoint = ofEndpoint;
     }
 
     // ---- what is known of it

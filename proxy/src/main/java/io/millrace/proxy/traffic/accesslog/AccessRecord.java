@@ -56,7 +56,7 @@ public final class AccessRecord {
     private int[] ends = new int[FIRST_FIELD + 4];
     private boolean[] missing = new boolean[FIRST_FIELD + 4];
     private int texts;
-    private int pathEnd;
+    int pathEnd;
     private boolean wantsRealClient;
 
     Client client;
@@ -150,14 +150,14 @@ public final class AccessRecord {
         return true;
     }
 
-    private void makeRoom(int count) {
+    void makeRoom(int count) {
         if (ends.length < count) {
             ends = Arrays.copyOf(ends, count);
             missing = Arrays.copyOf(missing, count);
         }
     }
 
-    private void keep(byte[] bytes, int from, int to) {
+    void keep(byte[] bytes, int from, int to) {
         int start = texts == 0 ? 0 : ends[texts - 1];
         int length = Math.min(to - from, MAX_TEXT_BYTES);
         if (start + length > text.length) {

@@ -60,6 +60,11 @@ public final class Client {
         return new Client(socket, header.source(), header.destination(), tls, header.tlvs(), tlsSession);
     }
 
+    /** What {@link #restored} needs to describe this client in another process. */
+    public ProxyHeader asHeader() {
+        return new ProxyHeader(address, localAddress(), told);
+    }
+
     /** The same client, of which is known what its handshake with this node has found out. */
     public Client secured(TlsFacts facts) {
         return new Client(socket, address, localAddress, facts, told, tlsSession);

@@ -18,6 +18,10 @@ public abstract class ProtocolConnection extends DownstreamConnection {
         super(owner, worker);
     }
 
+    protected ProtocolConnection(ConnectionOwner owner, Worker worker, long ageNanos) {
+        super(owner, worker, ageNanos);
+    }
+
     /**
      * How it stands.
      *

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.CookieAffinity;
 import io.millrace.proxy.backend.pool.Pool;
@@ -101,6 +102,11 @@ final class Bond {
             case COOKIE -> cookie.outcomeOrNull();
             case TABLE -> table.session().outcomeOrNull();
         };
+    }
+
+    /** The entry of the table that it keeps in use; null for none. */
+    StickySession inUseOrNull() {
+        return way == Way.TABLE ? table.session().inUseOrNull() : null;
     }
 
     /** The exchange is over, with the tunnel that has come of it. */

@@ -1,5 +1,9 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.loop.Deadline;
@@ -419,6 +423,20 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
             recorder.endedBy(tunnel.endedByOrNull(), Phase.DATA);
         }
         recorder.end();
+    }
+
+    /** The connection it was switched to moves to another process. */
+    Relayed detachTunnel(Accepted accepted, Relay tunnel, long drainNanos) {
+        Bond bond = backend.bond;
+        RelayTarget target = RelayTarget.of(
+                request.plan().label(),
+                backend.pool(),
+                recorder.endpoint(),
+                tunnel,
+                bond.outcomeOrNull(),
+                bond.inUseOrNull());
+        backend.end();
+        return new Relayed(accepted, target, new TunnelRequest(drainNanos, recorder.detach()), tunnel.detach());
     }
 
     /** Takes the deadline out of the worker's wheel, as when the connection has ended. */

@@ -2,6 +2,8 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.proxy.traffic.accesslog.LoggedRequest;
+import java.util.Map;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -242,6 +244,18 @@ final class ExchangeRecorder {
             }
             http.giveBack(done);
         }
+    }
+
+    /** In place of {@link #end} for a tunnel that moves: the span ends here, and the successor logs the returned texts. */
+    Map<String, String> detach() {
+        course.end(worker.nowNanos());
+        counters.ended().increment();
+        Trace trace = marks.traceOrNull();
+        if (trace != null && trace.spannedOrNull() != null) {
+            offerSpan(trace);
+        }
+        AccessLog log = requireNonNull(settings).accessLog();
+        return record == null || log == null ? Map.of() : LoggedRequest.of(record, log.format());
     }
 
     private void offerSpan(Trace trace) {

@@ -1,5 +1,9 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.MovableConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.net.loop.ConnectionOwner;
@@ -33,7 +37,7 @@ import java.util.function.Supplier;
  *
  * <p>Spec: RFC 9112.
  */
-public final class Http1Downstream extends HttpDownstream implements SocketHandler {
+public final class Http1Downstream extends HttpDownstream implements SocketHandler, MovableConnection {
 
     /*
      *            first byte                head complete               answer complete
@@ -62,6 +66,9 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
      */
     private static final long LAST_REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** How long an idle connection that cannot move stays open in an upgrade. An active client sends its next request sooner. */
+    private static final long UPGRADE_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** How the preface of HTTP/2 begins: as a request of the method PRI, up to where no such target can be. */
     private static final byte[] PREFACE_LINE = FieldLines.ascii("PRI * ");
 
@@ -81,6 +88,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     private boolean inputEnded;
     private boolean draining;
     private boolean served;
+    private boolean idleInUpgrade;
 
     /** Whether the connection closes for a timeout or for memory, so that the rest of an upload gets no extra time. */
     private boolean evicted;
@@ -100,7 +108,20 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
             TcpSocket socket,
             HttpCounters counters,
             Supplier<HttpSettings> running) {
-        super(owner, http, socket, counters, running);
+        this(owner, http, socket, counters, running, 0, false);
+    }
+
+    /** For a connection that has spent {@code ageNanos} in another process, and may have been {@code served} there. */
+    public Http1Downstream(
+            ConnectionOwner owner,
+            HttpWorker http,
+            TcpSocket socket,
+            HttpCounters counters,
+            Supplier<HttpSettings> running,
+            long ageNanos,
+            boolean served) {
+        super(owner, http, socket, counters, running, ageNanos);
+        this.served = served;
         this.stream = new Http1ServerStream(this);
         this.exchange = stream.exchange;
     }
@@ -123,7 +144,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
 
     @Override
     void welcome() {
-        worker.setDeadline(deadline, settings.requestHeadNanos());
+        worker.setDeadline(deadline, served ? settings.clientIdleNanos() : settings.requestHeadNanos());
     }
 
     @Override
@@ -448,6 +469,41 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     private void tunnelEnded() {
         exchange.tunnelEnded(tunnel);
         ended();
+    }
+
+    // ---- upgrade --------------------------------------------------------------------------------------------------
+
+    private boolean idle() {
+        return state == State.RESTING && pending == null && stream.requestComplete() && !hasUnsent();
+    }
+
+    /** The worker makes the next response the last one. */
+    @Override
+    public void drainForUpgrade() {
+        if (served && !draining && !idleInUpgrade && socket.open() && idle()) {
+            idleInUpgrade = true;
+            worker.setDeadline(deadline, Math.min(UPGRADE_IDLE_NANOS, settings.clientIdleNanos()));
+        }
+    }
+
+    @Override
+    public boolean movable() {
+        if (tunnel != null) {
+            return tunnel.movable();
+        }
+        return socket.movable() && idle() && !draining && !socket.moreMayFollow() && !privateUpstreams().hasLogin();
+    }
+
+    @Override
+    public DetachedConnection detach() {
+        Accepted accepted = new Accepted(owner().name(), client.asHeader(), ageNanos(), settings.bufferBytes());
+        state = State.CLOSING;
+        worker.cancelDeadline(deadline);
+        exchange.dispose();
+        ended();
+        return tunnel == null
+                ? new IdleHttp(accepted, socket.detach(), served)
+                : exchange.detachTunnel(accepted, tunnel, running.get().tunnelDrainNanos());
     }
 
     // ---- ends -----------------------------------------------------------------------------------------------------

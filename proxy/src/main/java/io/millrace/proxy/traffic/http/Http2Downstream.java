@@ -55,6 +55,9 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
     /** How long a client may take to answer the PING behind the first GOAWAY. */
     private static final long PONG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** How long a new connection may wait with its first request in an upgrade, before it gets GOAWAY without one. */
+    private static final long FIRST_REQUEST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Http2Settings limits;
     private final Http2Connection connection;
     private final ArrayDeque<Http2ServerStream> spare = new ArrayDeque<>();
@@ -83,7 +86,7 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
             TcpSocket socket,
             HttpCounters counters,
             Supplier<HttpSettings> running) {
-        super(owner, http, socket, counters, running);
+        super(owner, http, socket, counters, running, 0);
         this.headRules = textRules(settings.rules());
         this.limits = settings.http2() == null ? Http2Settings.DEFAULT : settings.http2();
         int listBytes = settings.rules().maxHeadBytes();
@@ -265,6 +268,13 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
         draining = true;
         leave();
         connection.forEachStream(stream -> ((Http2ServerStream) stream).drainTunnel());
+    }
+
+    @Override
+    public void drainForUpgrade() {
+        if (requests > 0 || ageNanos() >= FIRST_REQUEST_NANOS) {
+            leave();
+        }
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class HttpCounters {
     }
 
     /** Exchanges that are over. */
-    LongAdder ended() {
+    public LongAdder ended() {
         return ended;
     }
 

@@ -55,8 +55,9 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
             HttpWorker http,
             TcpSocket socket,
             HttpCounters counters,
-            Supplier<HttpSettings> running) {
-        super(owner, http.worker());
+            Supplier<HttpSettings> running,
+            long ageNanos) {
+        super(owner, http.worker(), ageNanos);
         this.http = http;
         this.socket = socket;
         this.counters = counters;

@@ -105,6 +105,11 @@ final class PrivateUpstreams {
         }
     }
 
+    /** Whether a backend has logged the client in on one of the connections, or is doing so. */
+    boolean hasLogin() {
+        return idle != null && idle.stream().anyMatch(each -> each.login() != Login.NONE);
+    }
+
     /** The client connection has ended. */
     void close() {
         closed = true;

@@ -39,7 +39,7 @@ public enum ConnectionFailure {
     }
 
     /** @param connected whether an endpoint was reached */
-    static ConnectionFailure of(By by, boolean connected) {
+    public static ConnectionFailure of(By by, boolean connected) {
         return switch (by) {
             case CLIENT -> CLIENT_GONE;
             case CLIENT_TIME -> IDLE;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.l4;
 
+import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.ClientSession;
 import io.millrace.proxy.backend.pool.Pool;
@@ -91,6 +92,10 @@ final class ConnectionSession {
 
     AffinityOutcome outcomeOrNull() {
         return session.outcomeOrNull();
+    }
+
+    StickySession inUseOrNull() {
+        return session.inUseOrNull();
     }
 
     void end() {

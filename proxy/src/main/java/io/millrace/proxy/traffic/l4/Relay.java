@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.l4;
 
+import io.millrace.proxy.net.egress.LinkLease;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
@@ -83,6 +85,50 @@ public final class Relay extends Deadline {
         worker.setDeadline(this, keepalive == null ? idleNanos : 0);
         downstream.begin(downstreamEnded);
         upstream.begin(upstreamEnded);
+    }
+
+    /** Whether both sockets can move to another process now. */
+    public boolean movable() {
+        return by == null && down.movable() && up.movable();
+    }
+
+    /** Gives up a {@link #movable} relay. Its {@code onEnd} is not called. */
+    public RelayState detach() {
+        applyKeepalive();
+        ended = true;
+        worker.cancelDeadline(this);
+        long quietNanos = down.throttled() ? 0 : worker.coarseNanos() - lastMoveNanos;
+        long leftNanos = limited ? Math.max(0, endNanos - worker.nowNanos()) : -1;
+        return new RelayState(down.detach(), up.detach(), idleNanos, quietNanos, leftNanos, course);
+    }
+
+    /** In place of {@link #begin}: goes on where a detached relay stopped. Both sockets have begun. */
+    public void resume(RelayState state) {
+        carried(By.CLIENT, state.client().unread().length);
+        carried(By.BACKEND, state.backend().unread().length);
+        write(down, state.client().unsent());
+        write(down, state.backend().unread());
+        write(up, state.backend().unsent());
+        write(up, state.client().unread());
+        begin(false, false);
+        lastMoveNanos -= state.quietNanos();
+        arm();
+        if (state.leftNanos() >= 0) {
+            endWithin(state.leftNanos());
+        }
+    }
+
+    private void write(TcpSocket socket, byte[] bytes) {
+        if (bytes.length > 0) {
+            ByteBuf buffer = worker.allocator().directBuffer(bytes.length).writeBytes(bytes);
+            socket.write(buffer, bytes.length);
+            buffer.release();
+            socket.flush();
+        }
+    }
+
+    String linkNameOrNull() {
+        return LinkLease.linkName(up);
     }
 
     /** Ends both connections so that both peers see a reset. */
@@ -179,12 +225,16 @@ public final class Relay extends Deadline {
         }
     }
 
-    @Override
-    protected void onDeadline() {
+    private void applyKeepalive() {
         if (keepalive != null) {
             up.keepAlive(keepalive);
             keepalive = null;
         }
+    }
+
+    @Override
+    protected void onDeadline() {
+        applyKeepalive();
         if (down.throttled()) {
             moved();
         }

@@ -1,5 +1,10 @@
 package io.millrace.proxy.traffic.l4;
 
+import io.millrace.proxy.backend.pool.AffinityOutcome;
+import io.millrace.proxy.backend.pool.StickySession;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.ConnectRetry;
@@ -52,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: its worker.
  */
 public final class TcpDownstream extends ProtocolConnection
-        implements Connecting.Listener, SocketHandler, EndpointUser, EndpointSlot.Waiter {
+        implements Connecting.Listener, SocketHandler, EndpointUser, EndpointSlot.Waiter, MovableConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpDownstream.class);
 
@@ -377,6 +382,25 @@ public final class TcpDownstream extends ProtocolConnection
         endSession();
         reportEnd(relay.endedByOrNull(), Phase.DATA);
         ended();
+    }
+
+    /** A sticky TLS session is only known once the backend's hello has passed. */
+    @Override
+    public boolean movable() {
+        return relay != null && relay.movable() && (session == null || !session.readsAnswer());
+    }
+
+    @Override
+    public DetachedConnection detach() {
+        Accepted accepted = new Accepted(owner().name(), client().asHeader(), ageNanos(), settings.bufferBytes());
+        AffinityOutcome outcome = session == null ? null : session.outcomeOrNull();
+        StickySession sticky = session == null ? null : session.inUseOrNull();
+        RelayTarget to = RelayTarget.of(settings.route().label(), pool, target, relay, outcome, sticky);
+        passage.end();
+        releaseSlot();
+        endSession();
+        ended();
+        return new Relayed(accepted, to, null, relay.detach());
     }
 
     /** Whether the backend hung up at once: without a byte, or with an error greeting to a client that has sent nothing. */

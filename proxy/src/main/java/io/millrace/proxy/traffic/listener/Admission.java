@@ -84,6 +84,11 @@ public final class Admission {
         return tryEnter(open, limit);
     }
 
+    /** Counts a connection that is already open, even above the limit. */
+    void enter() {
+        open.incrementAndGet();
+    }
+
     void leave() {
         if (open.decrementAndGet() == 0 && awaited) {
             synchronized (none) {

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
@@ -166,7 +168,7 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** The settings to use now: of the running configuration, or the last ones where that has no such listener any more. */
-    ListenerSettings settings() {
+    public ListenerSettings settings() {
         Latest known = latest;
         Map<String, ListenerSettings> all = running.get();
         if (known.running() != all) {
@@ -194,8 +196,7 @@ public final class Listener implements ConnectionOwner {
             turnAway(worker, client, settings);
             return;
         }
-        TcpSocket socket =
-                bandwidthGroup == null ? client : new ThrottledSocket(worker, client, this::bandwidthGroupOrNull);
+        TcpSocket socket = inBandwidthGroup(worker, client);
         accepted.increment();
         worker.memory().noteGrowth(Sockets.CONNECTION_BYTES);
         DownstreamConnection connection;
@@ -208,6 +209,32 @@ public final class Listener implements ConnectionOwner {
         }
         worker.connections().add(connection);
         begin(worker, socket, connection);
+    }
+
+    /** Puts a client's socket, which has not begun, under the listener's bandwidth limit if it has one. */
+    public TcpSocket inBandwidthGroup(Worker worker, TcpSocket client) {
+        return bandwidthGroup == null ? client : new ThrottledSocket(worker, client, this::bandwidthGroupOrNull);
+    }
+
+    /** Counts a connection from another process. No limit refuses it. */
+    public void adopt(Worker worker, DownstreamConnection connection) {
+        open.incrementAndGet();
+        process.enter();
+        worker.connections().addMoved(connection);
+    }
+
+    /** Serves an idle HTTP/1 connection from another process. Ownership: takes the socket, which has not begun. */
+    public void adoptIdle(Worker worker, TcpSocket client, IdleHttp idle) {
+        TcpSocket socket = inBandwidthGroup(worker, client);
+        HttpWorker http = httpWorkers.get(worker.index());
+        Accepted from = idle.accepted();
+        Http1Downstream connection =
+                new Http1Downstream(this, http, socket, httpCounters, httpSettings, from.ageNanos(), idle.served());
+        socket.bound(settings().bufferBytes());
+        if (socket.begin(false)) {
+            adopt(worker, connection);
+            connection.takeOver(Client.of(socket).restored(from.client()));
+        }
     }
 
     private void begin(Worker worker, TcpSocket socket, DownstreamConnection connection) {

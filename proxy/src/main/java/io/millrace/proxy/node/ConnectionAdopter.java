@@ -1,0 +1,162 @@
+package io.millrace.proxy.node;
+
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.control.report.InForce;
+import java.util.ArrayList;
+import java.net.InetAddress;
+import io.millrace.proxy.net.loop.Worker;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import io.millrace.proxy.config.UpstreamConfig;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.net.socket.Sockets;
+import org.slf4j.LoggerFactory;
+import io.millrace.proxy.stats.tally.Tally;
+import java.util.HashMap;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.traffic.listener.Admission;
+import java.util.Map;
+import java.util.List;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.traffic.client.Networks;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import java.net.InetSocketAddress;
+import io.millrace.proxy.traffic.upgrade.MovedRelay;
+import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.control.report.InForce.BoundListener;
+import io.millrace.proxy.traffic.upgrade.MovedRelay.RelayBinding;
+import io.netty.util.concurrent.Future;
+
+/**
+ * Gives the connections of another process to the workers, under the listeners, pools and endpoints of the same names. A relay
+ * whose listener, pool or endpoint is gone goes on as it would after a reload that removed them.
+ *
+ * <p>Threading: one thread at a time, no worker. Limits: one stand-in for each listener and endpoint of the old process.
+ */
+@NullMarked
+final class ConnectionAdopter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdopter.class);
+
+    /** Nothing connects to a stand-in, so only its name and address matter. */
+    private static final Endpoint.Way PLAIN =
+            new Endpoint.Way(new UpstreamConfig(null, UpstreamProtocol.H1, null, SendProxy.OFF), null);
+
+    private final Workers workers;
+    private final Admission admission;
+    private final Supplier<InForce> inForce;
+    private final Supplier<Snapshot> snapshot;
+    private final Map<String, Listener> removedListeners = new HashMap<>();
+    private final Map<Endpoint.Identity, Endpoint> removedEndpoints = new HashMap<>();
+    private final Tally removedRoutes = new Tally();
+    private int turn;
+
+    ConnectionAdopter(Workers workers, Admission admission, Supplier<InForce> inForce, Supplier<Snapshot> snapshot) {
+        this.workers = workers;
+        this.admission = admission;
+        this.inForce = inForce;
+        this.snapshot = snapshot;
+    }
+
+    /** Waits for the workers, so that the sender does not stall more connections than they can take. */
+    void adopt(List<DetachedConnection> batch) {
+        List<Future<?>> running = new ArrayList<>();
+        for (DetachedConnection connection : batch) {
+            turn = (turn + 1) % workers.count();
+            Worker worker = workers.all().get(turn);
+            if (connection instanceof Relayed relayed) {
+                RelayBinding binding = bind(relayed);
+                running.add(worker.submit(() -> adoptRelay(worker, binding, relayed)));
+            } else if (connection instanceof IdleHttp idle) {
+                running.add(worker.submit(() -> adoptIdle(worker, idle)));
+            }
+        }
+        for (Future<?> each : running) {
+            if (!each.awaitUninterruptibly().isSuccess()) {
+                LOG.error("a moved connection is lost after an internal error", each.cause());
+            }
+        }
+    }
+
+    private static void adoptRelay(Worker worker, RelayBinding binding, Relayed relayed) {
+        MovedRelay relay = new MovedRelay(worker, binding, relayed);
+        if (relay.begin() && binding.listener().settings() == null) {
+            relay.drain();
+        }
+    }
+
+    private void adoptIdle(Worker worker, IdleHttp idle) {
+        TcpSocket socket = Sockets.adopt(worker, idle.socket());
+        Listener listener = listenerNamed(idle.accepted().listener(), true);
+        if (listener == null) {
+            listener = listenerAt(socket.localAddress(), idle.accepted().client().source().getAddress());
+        }
+        if (listener == null) {
+            socket.close();
+        } else {
+            listener.adoptIdle(worker, socket, idle);
+        }
+    }
+
+    private RelayBinding bind(Relayed relayed) {
+        String name = relayed.accepted().listener();
+        Listener listener = listenerNamed(name, relayed.tunnel() != null);
+        if (listener == null) {
+            listener = removedListeners.computeIfAbsent(
+                    name, unseen -> new Listener(name, Protocol.TCP, Map::of, admission, List.of()));
+        }
+        RelayTarget target = relayed.target();
+        Snapshot current = snapshot.get();
+        Tally route = current.told().tallies().ofOrNull(name, target.route());
+        Pool pool = current.pools().namedOrNull(target.pool());
+        return new RelayBinding(listener, route == null ? removedRoutes : route, pool, endpoint(pool, target));
+    }
+
+    private @Nullable Listener listenerNamed(String name, boolean http) {
+        for (BoundListener each : inForce.get().listeners()) {
+            Protocol protocol = each.config().protocol();
+            boolean fits = http ? protocol == Protocol.HTTP : protocol == Protocol.TCP || protocol == Protocol.TLS_PASSTHROUGH;
+            if (fits && each.config().name().equals(name)) {
+                return each.listener();
+            }
+        }
+        return null;
+    }
+
+    /** The plain HTTP listener that would accept the connection now, as after a rename. */
+    private @Nullable Listener listenerAt(InetSocketAddress local, InetAddress client) {
+        Listener found = null;
+        for (BoundListener each : inForce.get().listeners()) {
+            boolean wildcard = each.addresses().stream()
+                    .anyMatch(bound -> bound.getPort() == local.getPort() && bound.getAddress().isAnyLocalAddress());
+            boolean binds = each.addresses().contains(local) || (found == null && wildcard);
+            if (binds && each.config().protocol() != Protocol.UDP) {
+                found = each.listener();
+            }
+        }
+        if (found == null || found.protocol() != Protocol.HTTP) {
+            return null;
+        }
+        Networks allowed = found.settings().entrance().clients();
+        return allowed == null || allowed.contains(client) ? found : null;
+    }
+
+    private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {
+        for (Endpoint each : pool == null ? List.<Endpoint>of() : pool.endpoints()) {
+            if (each.address().equals(target.address()) && each.identity().zone().equals(target.zone())) {
+                return each;
+            }
+        }
+        return removedEndpoints.computeIfAbsent(
+                new Endpoint.Identity(target.pool(), target.zone(), target.address(), PLAIN),
+                identity -> new Endpoint(identity, workers.count()));
+    }
+}
