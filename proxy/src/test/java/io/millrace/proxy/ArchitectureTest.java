@@ -44,7 +44,7 @@ class ArchitectureTest {
      */
     private static final List<String> ORDER = List.of("""
             cli cli.upgrade cli.demo cli.rehearsal
-            node.admin node
+            node.admin node.reload node
             feature
             control control.client control.admin control.report control.decision
             traffic.upgrade traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h2 traffic.accesslog

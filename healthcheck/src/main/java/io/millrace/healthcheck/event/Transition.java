@@ -89,7 +89,13 @@ public record Transition(
         DRILL_ALARM(true),
         /** This process cannot run a health check of the pool, so it would not notice a failure. */
         CHECK_BLOCKED(true),
-        CHECK_RESUMED(false);
+        CHECK_RESUMED(false),
+        /** Failures rose after a reload, and the previous configuration is active again. */
+        RELOAD_REVERTED(true),
+        /** It should be, but cannot be applied. */
+        RELOAD_REVERT_FAILED(true),
+        /** The operator returned to the previous configuration. */
+        RELOAD_ROLLED_BACK(false);
 
         private final boolean trouble;
 
@@ -138,7 +144,10 @@ public record Transition(
                         DRILL_ENDED,
                         DRILL_ALARM,
                         CHECK_BLOCKED,
-                        CHECK_RESUMED -> true;
+                        CHECK_RESUMED,
+                        RELOAD_REVERTED,
+                        RELOAD_REVERT_FAILED,
+                        RELOAD_ROLLED_BACK -> true;
             };
         }
     }

@@ -145,6 +145,15 @@ public final class Monitor {
         change(nowNanos -> watch.inherit(Map.copyOf(memories)));
     }
 
+    /**
+     * As {@link #inherit}, for a return to the plans that the memories are of. A pool whose members, checks or tiers change with it
+     * counts as new, so it forgets the verdicts, ejections and failovers that the other plan has caused. A check that has run
+     * all the time keeps its verdict.
+     */
+    public void returnTo(Map<String, PoolMemory> memories) {
+        change(nowNanos -> watch.returnTo(Map.copyOf(memories)));
+    }
+
     /** Runs {@code work} on the loop and waits for it. After {@link #stop} it returns {@code otherwise}. */
     public <T> T withLinks(Function<LinkMonitor, T> work, T otherwise) {
         return stopped ? otherwise : onLoop(() -> work.apply(links));

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import java.util.Arrays;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
@@ -45,6 +46,7 @@ final class Watch {
     private Consumer<FailbackHold> holdListener;
     private InjectedFailure drill;
     private Map<String, PoolMemory> inherited = Map.of();
+    private boolean returning;
     private Map<String, Entry> entries = new LinkedHashMap<>();
     private Map<Check, List<Ref>> byCheck = Map.of();
     private Map<Traffic, Ref> byTraffic = Map.of();
@@ -103,11 +105,24 @@ final class Watch {
 
     void apply(List<WatchedPool> pools, long nowNanos) {
         apply(pools, List.of(), nowNanos);
-        inherited = Map.of();
+        inherit(Map.of());
     }
 
     void inherit(Map<String, PoolMemory> memories) {
         inherited = memories;
+        returning = false;
+    }
+
+    void returnTo(Map<String, PoolMemory> memories) {
+        inherited = memories;
+        returning = true;
+    }
+
+    /** What the health of a pool's members depends on. Another {@link Traffic} means that it is spoken to in another way. */
+    private static Set<List<Object>> basis(WatchedPool pool) {
+        Set<List<Object>> basis = new HashSet<>();
+        pool.plan().members().forEach(each -> basis.add(Arrays.asList(each.traffic(), each.check(), each.tier())));
+        return basis;
     }
 
     Map<String, PoolMemory> memories(long nowNanos) {
@@ -234,7 +249,12 @@ final class Watch {
         entries = new LinkedHashMap<>();
         for (WatchedPool watched : pools) {
             String name = watched.plan().name();
-            entries.put(name, takenOver(before.remove(name), watched, why, nowNanos));
+            Entry known = before.get(name);
+            boolean anew = returning
+                    && known != null
+                    && inherited.containsKey(name)
+                    && !basis(known.watched).equals(basis(watched));
+            entries.put(name, takenOver(anew ? null : before.remove(name), watched, why, nowNanos));
         }
         before.values().forEach(gone -> gone.pool.end(nowNanos));
         index();

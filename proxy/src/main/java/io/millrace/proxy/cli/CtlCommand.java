@@ -22,8 +22,6 @@ import io.millrace.proxy.control.report.ConfigReport;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.control.report.ReloadReport;
-import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcome;
@@ -276,21 +274,40 @@ final class CtlCommand extends Ctl {
                 answer -> Tables.pools(List.of(answer)));
     }
 
-    @Command(description = "Reload the configuration file.")
-    int reload(@Mixin Reason reason) throws CommandFailure {
-        Answer answer = client().post("/reload", because(reason));
-        show(answer, ReloadReport.class, CtlCommand::outcome);
-        return answer.status() == 200 ? ExitCode.FINE : ExitCode.FAILED;
+    @Command(description = "Reload the configuration file. With a guard, exits 0 only if the change stays.")
+    int reload(
+            @Option(names = "--preview", description = "Only show what would change, and its effect on recent traffic.")
+                    boolean preview,
+            @Option(
+                            names = "--guard",
+                            paramLabel = "TIME",
+                            description = "Watch failures for this long, such as 30s, and revert if they rise; or off"
+                                    + " (default: as reload.guard says; 30s in the cluster).")
+                    String guard,
+            @Option(
+                            names = "--scope",
+                            paramLabel = "SCOPE",
+                            description = "node (default), or cluster for all nodes, one at a time.")
+                    String scope,
+            @Mixin Reason reason)
+            throws CommandFailure {
+        if (preview && (guard != null || scope != null && !scope.equals("node"))) {
+            throw CommandFailure.misused("--preview changes nothing and asks one node (expected: no --guard or --scope)");
+        }
+        ReloadCalls calls = new ReloadCalls(client(), json, out());
+        return preview ? calls.preview() : calls.reload(ScopeOption.addTo(because(reason), scope), guard);
     }
 
-    private static List<Line> outcome(ReloadReport reload) {
-        if (reload.outcome() == ReloadResult.Outcome.OK) {
-            return List.of(Line.plain("the configuration is in force"));
-        }
-        List<Line> lines = new ArrayList<>();
-        lines.add(new Line(Tone.BAD, "nothing has changed:"));
-        reload.problems().forEach(problem -> lines.add(Line.plain("  " + problem)));
-        return lines;
+    @Command(description = "Return to the previous configuration. The file is not changed.")
+    int rollback(
+            @Option(
+                            names = "--scope",
+                            paramLabel = "SCOPE",
+                            description = "node (default), or cluster to undo the last reload of the cluster.")
+                    String scope,
+            @Mixin Reason reason)
+            throws CommandFailure {
+        return new ReloadCalls(client(), json, out()).rollBack(ScopeOption.addTo(because(reason), scope));
     }
 
     @Command(name = "test-alarm", description = "Send a test event to alarms and show the outcome for each receiver.")

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param pools in the order of the file; none only with {@code gtm}
  * @param alarms in the order of the file
  * @param cluster null for a node that shares its sessions with no other
+ * @param guard null unless every reload is guarded
  * @param features the settings of the features that have any
  */
 public record Config(
@@ -30,6 +31,7 @@ public record Config(
         List<Alarm> alarms,
         ClusterConfig cluster,
         LogConfig log,
+        GuardConfig guard,
         List<Record> features) {
     public Config {
         listeners = List.copyOf(listeners);

@@ -61,9 +61,11 @@ public final class ConfigSpec {
     public static final Key<Values> ADMIN =
             Key.optional("admin", AdminSpec.SECTION, "none", "HTTP admin API, for monitoring and control");
 
+    static final Key<Values> RELOAD = Key.section("reload", ReloadSpec.SECTION, "How a changed file is applied");
+
     static final Section ROOT = new Section(
             Section.join(
-                    List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, ALARMS, CLUSTER),
+                    List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, ALARMS, CLUSTER, RELOAD),
                     FeatureSpec.Place.TOP_LEVEL,
                     List.of(NamedNetworks.KEY, BandwidthGroupSpec.GROUPS)),
             Map.of(
@@ -152,6 +154,7 @@ public final class ConfigSpec {
                         .toList(),
                 cluster,
                 LogSpec.build(root.of(LOG)),
+                ReloadSpec.guard(root.of(RELOAD)),
                 FEATURES.stream()
                         .map(feature -> feature.build(root, reading))
                         .filter(Objects::nonNull)

@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ public final class ConfigText {
     private final String file;
     private final byte[] bytes;
     private final Map<String, String> environment;
+    /** Computed on first use. */
+    private String sha256;
 
     ConfigText(String file, byte[] bytes, Map<String, String> environment) {
         this.file = file;
@@ -40,6 +43,21 @@ public final class ConfigText {
 
     /** The SHA-256 of the file's bytes as {@code sha256sum} prints it. */
     public String sha256() {
+        String known = sha256;
+        if (known == null) {
+            known = sha256(bytes);
+            sha256 = known;
+        }
+        return known;
+    }
+
+    /** The hash of what a file holds now; null if it cannot be read as a configuration. */
+    public static String sha256OrNull(Path file) {
+        byte[] content = ConfigFile.bytesOrNull(file, new Reading(file.toString(), Map.of()));
+        return content == null ? null : sha256(content);
+    }
+
+    private static String sha256(byte[] bytes) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (NoSuchAlgorithmException e) {

@@ -40,7 +40,7 @@ final class NodeSpec {
             Scalars.bool(),
             "false",
             "Lower the CPU priority of the admin API and JIT compiler threads on Linux, if admin or cluster is set."
-                    + " Needs a restart");
+                    + " A change needs millrace upgrade or a restart");
     private static final Key<Boolean> BATCH_EVENTS = Key.withDefault(
             "batch-events",
             Scalars.bool(),
@@ -52,7 +52,7 @@ final class NodeSpec {
             "state-dir",
             new DirectoryOrOff(),
             "$" + STATE_DIR_VARIABLE + ", else off",
-            "Directory in which overrides and failback holds survive a restart. Needs a restart");
+            "Directory in which overrides and failback holds survive a restart. A change needs millrace upgrade or a restart");
     private static final Key<Integer> CONNECTIONS = Key.withDefault(
             "connections",
             Scalars.autoOrWhole(1, ConfigSpec.MAX_CONNECTIONS),

@@ -66,10 +66,10 @@ final class LifecycleLog {
 
     private static void warnOfWhatNeedsRestart(NodeConfig running, NodeConfig next) {
         if (running.workers() != next.workers() || running.transport() != next.transport()) {
-            LOG.warn("node: a change of workers or transport takes effect with the next start");
+            LOG.warn("node: a change of workers or transport takes effect with the next start or millrace upgrade");
         }
         if (running.prioritizeTraffic() != next.prioritizeTraffic()) {
-            LOG.warn("node: a change of prioritize-traffic takes effect with the next start");
+            LOG.warn("node: a change of prioritize-traffic takes effect with the next start or millrace upgrade");
         }
     }
 }

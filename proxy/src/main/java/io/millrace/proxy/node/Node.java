@@ -32,6 +32,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.listener.Admission;
 import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
 import io.millrace.sessionsync.engine.EngineException;
@@ -407,6 +408,19 @@ public final class Node {
 
     Inheritance inheritance() {
         return inheritance;
+    }
+
+    NodeTls tls() {
+        return tls;
+    }
+
+    NodeSessions sessionTables() {
+        return sessions;
+    }
+
+    /** A sample of the recent HTTP requests. Threading: any thread but a worker; it waits for them. */
+    public List<SampledRequest> recentRequests() {
+        return listeners.recentRequests();
     }
 
     Workers workers() {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import java.net.InetSocketAddress;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.backend.session.PoolTables;
 import io.millrace.proxy.config.ClusterConfig;
@@ -25,6 +24,7 @@ import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.gossip.Routes;
 import io.millrace.sessionsync.replicate.ReplicaState;
 import io.millrace.sessionsync.replicate.Settings;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -152,7 +152,8 @@ public final class NodeCluster implements AutoCloseable {
         if (runningOrNull == null || cluster == null || !cluster.joinsAs(runningOrNull.started)) {
             if (runningOrNull != null || cluster != null) {
                 LOG.warn(
-                        "cluster: a change of anything but peers, certificates and overrides takes effect with the next start");
+                        "cluster: a change of anything but peers, certificates and overrides takes effect with the next start"
+                                + " or millrace upgrade");
             }
             return;
         }

@@ -1,14 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.HashSet;
-import java.io.IOException;
-import io.millrace.proxy.net.transfer.InheritedSockets;
-import io.millrace.proxy.net.transfer.TransferSink;
-import java.util.Set;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.io.DataInput;
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
@@ -19,19 +10,31 @@ import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.listener.Admission;
 import io.millrace.proxy.traffic.listener.BindException;
 import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
+import java.io.DataInput;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -186,6 +189,13 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 connection.drain();
             }
         }));
+    }
+
+    /** Threading: any thread but a worker. */
+    List<SampledRequest> recentRequests() {
+        Queue<SampledRequest> requests = new ConcurrentLinkedQueue<>();
+        workers.onEach(worker -> requests.addAll(httpWorkers.get(worker.index()).sample().recent(worker.nowNanos())));
+        return List.copyOf(requests);
     }
 
     Map<String, Listener> byName() {

@@ -16,6 +16,7 @@ import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.engine.ReplicaThread;
+import io.millrace.sessionsync.engine.SessionCopy;
 import io.millrace.sessionsync.replicate.Settings;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.table.TableShape;
@@ -125,6 +126,11 @@ final class NodeSessions implements NodePart<Sessions> {
     /** The tables in force, by the names of their pools. Threading: any. */
     Map<String, List<SessionTable>> present() {
         return present;
+    }
+
+    /** An empty copy for at most {@code limit} sessions; null while no pool has a table. Threading: any. */
+    SessionCopy newCopyOrNull(int limit) {
+        return present.isEmpty() ? null : new SessionCopy(thread, limit);
     }
 
     /** The meters that all tables have together. */

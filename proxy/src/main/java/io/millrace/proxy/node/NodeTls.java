@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.ConfigChangeException;
@@ -26,7 +27,8 @@ final class NodeTls implements NodePart<NodeTls.Material> {
 
     private final CertificateWatch watch = new CertificateWatch();
     private final Function<Config, List<FromFiles>> further;
-    private TlsSetup active = TlsSetup.NONE;
+    private volatile Material material = new Material(TlsSetup.NONE, Map.of());
+    private volatile @Nullable Material fallback;
     private List<FromFiles> watched = List.of();
 
     /** @param further the files of health checks and features, which are watched too */
@@ -37,18 +39,35 @@ final class NodeTls implements NodePart<NodeTls.Material> {
     @Override
     public Prepared<Material> prepare(Config next) throws ConfigChangeException {
         Loading loading = new Loading();
-        TlsSetup tls = TlsSetup.load(next, active, loading);
+        TlsSetup tls = TlsSetup.load(next, material.tls(), loading);
         Map<String, Secrets> secrets = CookieSecrets.load(next, loading);
-        if (!loading.problems().isEmpty()) {
+        Material read = new Material(tls, secrets);
+        if (loading.problems().isEmpty()) {
+            return new Prepared<>(read, () -> commit(next, read, loading), () -> {});
+        }
+        Material kept = fallback;
+        if (kept == null) {
             throw new ConfigChangeException(loading.problems());
         }
-        return new Prepared<>(new Material(tls, secrets), () -> commit(next, tls, loading), () -> {});
+        loading.problems().forEach(problem -> loading.warn("rollback uses what was loaded before: " + problem));
+        return new Prepared<>(kept, () -> commit(next, kept, loading), () -> {});
     }
 
-    private void commit(Config next, TlsSetup tls, Loading loading) {
+    /** What the active configuration has loaded. Threading: any. */
+    Material material() {
+        return material;
+    }
+
+    /** Sets what the next configuration runs with if its files cannot be used; null for nothing. Threading: any. */
+    void fallback(@Nullable Material kept) {
+        fallback = kept;
+    }
+
+    private void commit(Config next, Material loaded, Loading loading) {
+        TlsSetup tls = loaded.tls();
         loading.warnings().forEach(LOG::warn);
-        tls.log(active);
-        active = tls;
+        tls.log(material.tls());
+        material = loaded;
         watched = new ArrayList<>(tls.fromFiles());
         watched.addAll(further.apply(next));
         reread();

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import org.jspecify.annotations.Nullable;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
@@ -27,11 +28,19 @@ public final class RouteTables {
 
     /** {@code compile} is called once for each route, however many hosts and paths it has. */
     public static <T> RouteTable<T> of(ListenerConfig listener, Function<RouteConfig, T> compile) {
+        return of(listener, compile, route -> RequestConditions.of(route.match()));
+    }
+
+    /** The same with other conditions; {@code conditions} returns null for a route that has none. */
+    public static <T> RouteTable<T> of(
+            ListenerConfig listener,
+            Function<RouteConfig, T> compile,
+            Function<RouteConfig, @Nullable Predicate<RequestHead>> conditions) {
         List<Route<T>> entries = new ArrayList<>();
         for (RouteConfig route : listener.routes()) {
             MatchConfig match = route.match();
             T target = compile.apply(route);
-            Predicate<RequestHead> condition = RequestConditions.of(match);
+            Predicate<RequestHead> condition = conditions.apply(route);
             boolean guarded = route.isProtected(listener.policies());
             Set<Object> checks = route.checks(listener.policies());
             for (String host : orAny(match.hosts())) {

@@ -51,8 +51,13 @@ public record TlsSetup(
     /** Reads every file that a configuration names, and tells what is wrong with them, without using them. */
     public static Loading check(Config config) {
         Loading loading = new Loading();
-        load(config, NONE, loading);
+        check(config, loading);
         return loading;
+    }
+
+    /** The same, and returns what could be loaded. */
+    public static TlsSetup check(Config config, Loading loading) {
+        return load(config, NONE, loading);
     }
 
     /**

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +29,7 @@ final class ReloadsTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Reloads.class);
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final List<Config> swapped = new ArrayList<>();
-    private final AtomicInteger certificates = new AtomicInteger();
+    private final FakeReloadHost host = new FakeReloadHost();
 
     @TempDir
     private Path folder;
@@ -56,7 +55,7 @@ final class ReloadsTest {
 
     @Test
     void swapsInWhatTheFileNowSays() throws IOException {
-        Reloads reloads = new Reloads(file, first, swapped::add, certificates::incrementAndGet, meters);
+        Reloads reloads = new Reloads(file, first, swapped::add, host, meters);
         write("second");
         reloads.reload();
         assertThat(swapped).hasSize(1);
@@ -68,7 +67,7 @@ final class ReloadsTest {
 
     @Test
     void keepsTheOldConfigurationAndLogsEveryProblemOfAnInvalidOne() throws IOException {
-        Reloads reloads = new Reloads(file, first, swapped::add, certificates::incrementAndGet, meters);
+        Reloads reloads = new Reloads(file, first, swapped::add, host, meters);
         Files.writeString(file, "listeners: []\npools: 5\n");
         reloads.reload();
         assertThat(swapped).isEmpty();
@@ -83,7 +82,7 @@ final class ReloadsTest {
 
     @Test
     void keepsTheOldConfigurationWhenTheFileIsGone() throws IOException {
-        Reloads reloads = new Reloads(file, first, swapped::add, certificates::incrementAndGet, meters);
+        Reloads reloads = new Reloads(file, first, swapped::add, host, meters);
         Files.delete(file);
         reloads.reload();
         assertThat(reloads.running()).isSameAs(first);
@@ -98,7 +97,7 @@ final class ReloadsTest {
                 next -> {
                     throw new BindException("127.0.0.1:80: address in use");
                 },
-                certificates::incrementAndGet,
+                host,
                 meters);
         write("second");
         reloads.reload();
@@ -124,7 +123,7 @@ final class ReloadsTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void outlivesABug(Reloads.Swap bug) {
-        Reloads reloads = new Reloads(file, first, bug, certificates::incrementAndGet, meters);
+        Reloads reloads = new Reloads(file, first, bug, host, meters);
         reloads.reload();
         assertThat(reloads.running()).isSameAs(first);
         assertCounts(0, 0, 1);
@@ -142,7 +141,8 @@ final class ReloadsTest {
 
     /** Whatever does not become the running configuration has the certificates read again apart. */
     private void assertCounts(int ok, int invalid, int failed) {
-        assertThat(certificates).hasValue(invalid + failed);
+        assertThat(host.certificatesRead).isEqualTo(invalid + failed);
+        assertThat(host.checkpointsHeld).isEqualTo(ok);
         assertThat(count("ok")).isEqualTo(ok);
         assertThat(count("invalid")).isEqualTo(invalid);
         assertThat(count("failed")).isEqualTo(failed);

@@ -62,7 +62,7 @@ public final class EveryMeter implements AutoCloseable {
                 cluster: { bind: 127.0.0.1:%3$d, peers: [ 127.0.0.1:1 ], ready-within: 1s }
                 """.formatted(folder, backend.address(), freePort());
         TestNode node = TestNode.start(text + GtmSetup.twoRegions());
-        new Reloads(null, null, null, null, node.node().meters());
+        Reloads.of(node.node(), null, null, null, null);
         return new EveryMeter(backend, node);
     }
 

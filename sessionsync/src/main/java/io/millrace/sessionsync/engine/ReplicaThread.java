@@ -1,13 +1,13 @@
 package io.millrace.sessionsync.engine;
 
-import java.io.IOException;
-import io.millrace.sessionsync.replicate.SessionTransfer;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.gossip.Router;
 import io.millrace.sessionsync.replicate.Replica;
 import io.millrace.sessionsync.replicate.ReplicaState;
+import io.millrace.sessionsync.replicate.SessionTransfer;
 import io.millrace.sessionsync.replicate.Settings;
 import io.millrace.sessionsync.table.TableShape;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -113,13 +113,22 @@ public final class ReplicaThread implements AutoCloseable {
     }
 
     void tables(List<TableShape> shapes, long patienceMillis) throws EngineException {
+        await((to, nowNanos, wall) -> to.tables(shapes, nowNanos, wall), patienceMillis);
+    }
+
+    /** Runs an order on the thread and waits for it. Errors: as {@link #tables(List)}. */
+    void await(Orders.Order order) throws EngineException {
+        await(order, TimeUnit.SECONDS.toMillis(MOST_SECONDS));
+    }
+
+    private void await(Orders.Order order, long patienceMillis) throws EngineException {
         AtomicBoolean begunOrGivenUp = new AtomicBoolean();
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean taken = !closing
                 && orders.add((to, nowNanos, wall) -> {
                     if (begunOrGivenUp.compareAndSet(false, true)) {
                         try {
-                            to.tables(shapes, nowNanos, wall);
+                            order.on(to, nowNanos, wall);
                             done.complete(null);
                         } catch (RuntimeException e) {
                             done.completeExceptionally(e);

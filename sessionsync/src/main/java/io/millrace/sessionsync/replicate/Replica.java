@@ -188,6 +188,12 @@ public final class Replica implements ClusterListener {
         return shared.awaitsSuccessor(name);
     }
 
+    /** Assigns a key of a table to an endpoint, as an event loop does through its {@link Publisher}. */
+    public void assign(long table, long hi, long lo, long endpoint, long nowNanos, long wallMillis) {
+        store.at(nowNanos, wallMillis);
+        store.onAssigned(table, hi, lo, endpoint);
+    }
+
     @Override
     public void onMembers(Collection<Member> others, long nowNanos) {
         Set<String> names = new HashSet<>();

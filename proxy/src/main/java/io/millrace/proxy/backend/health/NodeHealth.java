@@ -14,10 +14,13 @@ import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.Monitor;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.pool.WatchedPool;
+import io.millrace.healthcheck.probe.Attempt;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
+import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.tier.FailbackProgress;
+import io.millrace.healthcheck.verdict.ProbeResult;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
@@ -30,6 +33,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.FromFiles.Owner;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -224,6 +228,20 @@ public final class NodeHealth implements AutoCloseable {
     /** Runs probes on the loop of {@link #wire}. */
     public Prober prober() {
         return reachability;
+    }
+
+    /**
+     * Runs one probe whose result nobody else sees, and gives it its check's timeout or {@code most}, whichever is less.
+     * The result does not come after {@link #close}.
+     */
+    public CompletableFuture<ProbeResult> probeOnce(Check check, Duration most) {
+        CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+        long timeoutNanos = Math.min(check.timing().timeout().toNanos(), most.toNanos());
+        wire.loop().execute(() -> {
+            Attempt attempt = network.start(check.probe(), check.target(), result::complete);
+            wire.loop().schedule(attempt::expire, timeoutNanos, TimeUnit.NANOSECONDS);
+        });
+        return result;
     }
 
     public Reachability reachability() {

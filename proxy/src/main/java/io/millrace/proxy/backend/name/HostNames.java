@@ -14,6 +14,7 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -99,6 +100,34 @@ public final class HostNames implements AutoCloseable {
     /** As {@link Names#inherit}. */
     public void inherit(Map<String, List<InetAddress>> addresses) {
         names.inherit(addresses);
+    }
+
+    /** The pools of a configuration that is not applied, with the addresses that its names have within a time. */
+    public List<PoolConfig> resolveOnce(Config config, Duration patience) {
+        Set<String> wanted = Expansion.poolsByName(config.pools()).keySet();
+        if (wanted.isEmpty()) {
+            return config.pools();
+        }
+        Names once = new Names(health.wire(), NanoClock::now, Seeds.next(), new Unheard());
+        try {
+            once.apply(config.names(), wanted)
+                    .completeOnTimeout(Map.of(), patience.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            return Expansion.of(config.pools(), once.known()).pools();
+        } finally {
+            once.stop();
+        }
+    }
+
+    private static final class Unheard implements Names.Listener {
+        @Override
+        public void onChange(Map<String, KnownName> known) {}
+
+        @Override
+        public void onLost(String name, KnownName known) {}
+
+        @Override
+        public void onBack(String name, KnownName known) {}
     }
 
     private synchronized void watch(boolean needed) {

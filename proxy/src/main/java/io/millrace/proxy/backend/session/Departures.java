@@ -1,5 +1,9 @@
 package io.millrace.proxy.backend.session;
 
+import java.util.List;
+import io.millrace.sessionsync.table.TableShape;
+import java.util.stream.Collectors;
+import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.PoolConfig;
@@ -51,6 +55,31 @@ public final class Departures {
             }
         }
         return departed;
+    }
+
+    /**
+     * The endpoints of a pool whose sessions cannot go on under {@code next}: all if it loses its affinity or table, else those
+     * that are taken out or put into maintenance.
+     */
+    public static Set<Long> losingSessions(PoolConfig before, PoolConfig nextOrNull) {
+        Set<String> staying = new HashSet<>();
+        if (nextOrNull != null && nextOrNull.affinity() != null && tableNames(nextOrNull).equals(tableNames(before))) {
+            Set<String> inMaintenance = endpoints(before)
+                    .filter(endpoint -> endpoint.state() == AdminState.MAINTENANCE)
+                    .map(Departures::written)
+                    .collect(Collectors.toSet());
+            endpoints(nextOrNull)
+                    .filter(next -> next.state() != AdminState.MAINTENANCE || inMaintenance.contains(written(next)))
+                    .forEach(next -> staying.add(written(next)));
+        }
+        return endpoints(before)
+                .filter(endpoint -> !staying.contains(written(endpoint)) && !staying.contains(address(endpoint)))
+                .map(endpoint -> Mix.endpoint(before.name(), address(endpoint)))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<Long> tableNames(PoolConfig pool) {
+        return PoolTables.shapes(List.of(pool)).stream().map(TableShape::name).toList();
     }
 
     private static Stream<EndpointConfig> endpoints(PoolConfig pool) {

@@ -54,7 +54,7 @@ public final class Steering {
             @JsonPropertyDescription("Reason for the log and events; may be missing")
             String reason,
 
-            @JsonPropertyDescription(Scoped.DESCRIPTION + ". Not for a reload")
+            @JsonPropertyDescription(Scoped.DESCRIPTION)
             OverrideScope scope)
             implements Scoped {}
 

@@ -17,6 +17,11 @@ public final class ScopeOption {
 
     /** Adds the option to a request body, which it returns. */
     public Map<String, Object> addTo(Map<String, Object> body) throws CommandFailure {
+        return addTo(body, scope);
+    }
+
+    /** The same for a command with an option of its own. */
+    public static Map<String, Object> addTo(Map<String, Object> body, @Nullable String scope) throws CommandFailure {
         if (scope != null) {
             if (!scope.equals("node") && !scope.equals("cluster")) {
                 throw CommandFailure.misused("--scope " + scope + " (expected: node or cluster)");

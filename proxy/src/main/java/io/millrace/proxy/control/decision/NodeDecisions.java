@@ -52,7 +52,7 @@ public final class NodeDecisions {
             decisions.defaultScope(defaultScope(next));
         }
         if (!Objects.equals(stateDir, next.node().stateDir())) {
-            LOG.warn("node: a change of state-dir takes effect with the next start");
+            LOG.warn("node: a change of state-dir takes effect with the next start or millrace upgrade");
         }
     }
 

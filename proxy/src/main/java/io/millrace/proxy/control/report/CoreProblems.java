@@ -1,5 +1,8 @@
 package io.millrace.proxy.control.report;
 
+import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
+import io.millrace.proxy.control.report.RolloutReport.RolloutState;
+import io.millrace.proxy.control.report.GuardReport.GuardState;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.control.report.ClusterReport.PeerReport;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
@@ -30,6 +33,9 @@ final class CoreProblems {
     static List<ProblemReport> of(StatusReport status) {
         CoreProblems problems = new CoreProblems();
         problems.ofNode(status);
+        if (status.reload() != null) {
+            problems.ofReload(status.reload());
+        }
         if (status.cluster() != null) {
             problems.ofCluster(status.cluster());
         }
@@ -54,6 +60,30 @@ final class CoreProblems {
         ReloadReport reload = status.lastReload();
         if (reload != null && reload.outcome() != ReloadResult.Outcome.OK) {
             add(Severity.CRITICAL, "the last reload changed nothing: " + Words.list(reload.problems()));
+        }
+    }
+
+    private void ofReload(ReloadStatus reload) {
+        if (reload.fileDiffers()) {
+            String why = Objects.requireNonNullElse(reload.undone(), "ctl reload --preview shows how");
+            String text = "the active configuration differs from the file: " + why;
+            found.add(ProblemReport.of("file", Severity.WARNING, text));
+        }
+        GuardReport guard = reload.guard();
+        if (guard != null && guard.state() == GuardState.WATCHING) {
+            String text = "a reload is being watched: %s left, %d of %d requests and connections failed"
+                    .formatted(Words.lasting(guard.remainingMillis()), guard.failures(), guard.requests());
+            found.add(ProblemReport.of("guard", Severity.MANUAL, text));
+        } else if (guard != null && guard.state() == GuardState.REVERT_FAILED) {
+            add(Severity.CRITICAL, "the last reload could not be reverted: " + guard.detail());
+        }
+        RolloutReport rollout = reload.cluster();
+        if (rollout != null && rollout.state() == RolloutState.RUNNING) {
+            long done = rollout.nodes().stream()
+                    .filter(node -> node.step() == RolloutStep.KEPT)
+                    .count();
+            String text = "the cluster is being reloaded: " + done + " of " + rollout.nodes().size() + " nodes are done";
+            found.add(ProblemReport.of("rollout", Severity.MANUAL, text));
         }
     }
 

@@ -10,11 +10,17 @@ public record ReloadReport(
         ReloadResult.Outcome outcome,
 
         @JsonPropertyDescription("Why the reload failed; empty if it succeeded")
-        List<String> problems) {
+        List<String> problems,
+
+        @JsonPropertyDescription("The window that this call opened or found open; else missing")
+        GuardReport guard,
+
+        @JsonPropertyDescription("What this call started in the cluster; missing for scope node")
+        RolloutReport cluster) {
 
     public static ReloadReport ofOrNull(ReloadResult resultOrNull) {
         return resultOrNull == null
                 ? null
-                : new ReloadReport(resultOrNull.at(), resultOrNull.outcome(), resultOrNull.problems());
+                : new ReloadReport(resultOrNull.at(), resultOrNull.outcome(), resultOrNull.problems(), null, null);
     }
 }

@@ -43,6 +43,9 @@ public record StatusReport(
         @JsonPropertyDescription("Missing before the first reload")
         ReloadReport lastReload,
 
+        @JsonPropertyDescription("The active configuration beside the file; missing in older releases")
+        ReloadStatus reload,
+
         @JsonPropertyDescription("What an operator has to know now; missing in older releases")
         ProblemList problems) {
 
@@ -63,6 +66,7 @@ public record StatusReport(
                 sessions,
                 cluster,
                 lastReload,
+                reload,
                 ProblemList.of(this, ofFeatures));
     }
 }

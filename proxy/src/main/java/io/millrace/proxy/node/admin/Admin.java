@@ -1,12 +1,5 @@
 package io.millrace.proxy.node.admin;
 
-import io.millrace.proxy.net.transfer.InheritedSockets;
-import io.millrace.proxy.net.socket.FreeBind;
-import java.util.List;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.Inheritance;
-import io.millrace.proxy.net.transfer.NioDescriptors;
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
@@ -20,11 +13,18 @@ import io.millrace.proxy.control.admin.Tokens;
 import io.millrace.proxy.control.admin.Turns;
 import io.millrace.proxy.control.admin.Unsent;
 import io.millrace.proxy.control.admin.Work;
+import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.SideLoop;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.socket.FreeBind;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.NioDescriptors;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.Reloads;
@@ -34,6 +34,8 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,8 @@ public final class Admin implements AutoCloseable, UpgradePart {
     private static final int BACKLOG = 128;
 
     private final Inheritance inheritance;
+    private final ScheduledExecutorService guardThread = OnDemandThread.named("millrace-guard");
+
     private Door door;
     private SideLoop loop;
     private AdminServer server;
@@ -194,20 +198,15 @@ public final class Admin implements AutoCloseable, UpgradePart {
      */
     public synchronized Reloads begin(Node steered, Path file, ConfigReader.Valid running) {
         if (reloads == null) {
-            reloads = new Reloads(
-                    file,
-                    running,
-                    next -> reload(next, steered::reload),
-                    steered::rereadCertificates,
-                    steered.meters());
-            begin(steered);
+            reloads = Reloads.of(steered, file, running, next -> reload(next, steered::reload), guardThread);
+            begin(steered, file);
         }
         return reloads;
     }
 
-    private void begin(Node steered) {
+    private void begin(Node steered, Path file) {
         node = steered;
-        service = new Service(node, reloads);
+        service = new Service(node, new ReloadRoutes(node, reloads, file, guardThread));
         loop = new SideLoop(THREAD_PREFIX, Transport.NIO);
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();
@@ -323,6 +322,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     @Override
     public synchronized void close() {
+        guardThread.shutdown();
         stopServing();
         if (door != null) {
             closeQuietly(door.socket());

@@ -72,14 +72,14 @@ public final class Reporter {
     private static final int EVENTS_SHOWN = 100;
 
     private final Node node;
-    private final Reloads reloads;
     private volatile List<String> frozenReasons;
+    private final ReloadRoutes reloading;
     private final RecentFailures failures = new RecentFailures();
     private final long startedNanos = NanoClock.now();
 
-    public Reporter(Node node, Reloads reloads) {
+    public Reporter(Node node, ReloadRoutes reloading) {
         this.node = node;
-        this.reloads = reloads;
+        this.reloading = reloading;
     }
 
     /** The response to {@code GET /status}. */
@@ -120,7 +120,8 @@ public final class Reporter {
                 events(0, EVENTS_SHOWN),
                 sessions(),
                 clusterOrNull(),
-                ReloadReport.ofOrNull(reloads.lastOrNull()),
+                ReloadReport.ofOrNull(reloading.reloads().lastOrNull()),
+                reloading.status(),
                 null);
     }
 
@@ -410,6 +411,7 @@ public final class Reporter {
     }
 
     public ConfigReport config() {
+        Reloads reloads = reloading.reloads();
         ConfigReader.Valid running = reloads.running();
         return new ConfigReport(
                 running.text().file(),

@@ -29,13 +29,10 @@ import io.millrace.proxy.control.report.OverrideReport;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
 import io.millrace.proxy.control.report.ReadyReport;
-import io.millrace.proxy.control.report.ReloadReport;
-import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.node.Node;
-import io.millrace.proxy.node.Reloads;
 import io.millrace.proxy.stats.metrics.PrometheusText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -46,13 +43,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** All that may be asked of a node, and what is done then. Threading: one that may wait, but for routes that are for all. */
 public final class Service {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Service.class);
 
     private static final int MOST_EVENTS = 1000;
     private static final int USUAL_CONNECTIONS = 50;
@@ -60,16 +53,16 @@ public final class Service {
 
     private final Node node;
     private final Scrapes scrapes;
-    private final Reloads reloads;
+    private final ReloadRoutes reloading;
     private final Reporter reporter;
     private final Steering steering;
     private final AlarmTests alarmTests;
 
-    Service(Node node, Reloads reloads) {
+    Service(Node node, ReloadRoutes reloading) {
         this.node = node;
         this.scrapes = new Scrapes(out -> PrometheusText.write(node.meters(), out));
-        this.reloads = reloads;
-        this.reporter = new Reporter(node, reloads);
+        this.reloading = reloading;
+        this.reporter = new Reporter(node, reloading);
         this.steering = new Steering(node == null ? null : node.decisions());
         this.alarmTests = new AlarmTests(node);
     }
@@ -114,7 +107,7 @@ public final class Service {
     List<Route> routes() {
         NodeContext context = node == null ? null : node.context();
         return Stream.concat(
-                        nodeRoutes().stream(),
+                        Stream.concat(nodeRoutes().stream(), ReloadRoutes.of(reloading).stream()),
                         Extensions.of(Feature.class).stream().flatMap(feature -> feature.routes(context).stream()))
                 .toList();
     }
@@ -225,9 +218,6 @@ public final class Service {
                         "Show the active configuration",
                         ConfigReport.class,
                         call -> Answer.json(reporter.config())),
-                Route.post("/reload", "Reload the configuration file", Reason.class, ReloadReport.class, this::reload)
-                        .or(HttpResponseStatus.UNPROCESSABLE_ENTITY)
-                        .thatWaits(),
                 alarmTests.route(),
                 LogLevelRoutes.show(),
                 LogLevelRoutes.change(),
@@ -363,20 +353,6 @@ public final class Service {
             throw missing("cluster");
         }
         return Answer.json(cluster);
-    }
-
-    private Answer reload(Call call) throws Problem {
-        Reason body = call.body(Reason.class);
-        if (body.scope() != null) {
-            throw new Problem(
-                    HttpResponseStatus.BAD_REQUEST, "scope: a reload applies to one node (expected: no scope)");
-        }
-        LOG.info("admin: reload, by {}", Steering.origin(call, body.reason()));
-        ReloadResult result = reloads.reload();
-        HttpResponseStatus status = result.outcome() == ReloadResult.Outcome.OK
-                ? HttpResponseStatus.OK
-                : HttpResponseStatus.UNPROCESSABLE_ENTITY;
-        return Answer.json(status, ReloadReport.ofOrNull(result));
     }
 
     private static Answer document() {

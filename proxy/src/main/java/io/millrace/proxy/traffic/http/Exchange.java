@@ -1,9 +1,5 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.loop.Deadline;
@@ -16,6 +12,10 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -124,6 +124,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
             route = route.withRateLimitsOf(readings.targets());
         }
         open(route == null ? current.unrouted() : route, requestHead, current, trusted, client);
+        recorder.sample(requestHead, begunNanos);
         TlsFacts tls = client.tlsOrNull();
         if (readings != null && readings.refused()) {
             fail(Failure.AMBIGUOUS);

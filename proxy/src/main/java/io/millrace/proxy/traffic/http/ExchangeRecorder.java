@@ -2,8 +2,6 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.proxy.traffic.accesslog.LoggedRequest;
-import java.util.Map;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -14,6 +12,8 @@ import io.millrace.proxy.stats.trace.Span;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending;
+import io.millrace.proxy.traffic.accesslog.Ending.Side;
+import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.log.TrafficDebug;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -21,6 +21,7 @@ import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.time.InstantSource;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,8 @@ final class ExchangeRecorder {
 
     /** False once the request has failed: the text of an error does not count as bytes sent. */
     private boolean countsBytes;
+    /** Whether the request has failed in a way that is not the client's doing, whatever its status. */
+    private boolean unserved;
 
     ExchangeRecorder(HttpWorker http, HttpCounters counters) {
         this.http = http;
@@ -76,6 +79,7 @@ final class ExchangeRecorder {
         ending = Ending.COMPLETE;
         failure = null;
         countsBytes = true;
+        unserved = false;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
         if (current.forwarded().config().requestId()) {
             marks.id().renew(worker.random());
@@ -106,6 +110,11 @@ final class ExchangeRecorder {
         if (marks.traceOrNull() != null && marks.traceOrNull().writesField()) {
             line.traceparent(marks.traceOrNull().text());
         }
+    }
+
+    /** Offers a client's request to the sample, before a policy edits it. */
+    void sample(RequestHead head, long nowNanos) {
+        http.sample().offer(counters, head, nowNanos);
     }
 
     Course course() {
@@ -200,6 +209,7 @@ final class ExchangeRecorder {
     void failed(Failure why, Ending.Phase phase, boolean statusSent) {
         countsBytes = false;
         failure = why.word();
+        unserved |= why.side() != Side.DOWNSTREAM || why == Failure.NO_ROUTE || why == Failure.MISDIRECTED;
         endedBy(why.by(), phase);
         requireNonNull(counters.failures().get(why)).increment();
         if (pool != null) {
@@ -224,6 +234,9 @@ final class ExchangeRecorder {
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         counters.ended().increment();
+        if (unserved || course.status() >= 500) {
+            counters.errors().increment();
+        }
         if (course.status() >= 500 && failure == null && pool != null) {
             pool.counters().failures().serverErrors().increment();
         }

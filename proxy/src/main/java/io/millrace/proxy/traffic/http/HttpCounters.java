@@ -12,6 +12,7 @@ public final class HttpCounters {
 
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder ended = new LongAdder();
+    private final LongAdder errors = new LongAdder();
     private final LongAdder pipelinePauses = new LongAdder();
     private final LongAdder discardOverflows = new LongAdder();
     private final LongAdder upgrades = new LongAdder();
@@ -38,6 +39,11 @@ public final class HttpCounters {
     /** Exchanges that are over. */
     public LongAdder ended() {
         return ended;
+    }
+
+    /** Those of them that had a 5xx status, had no route, or were cut off by the backend. */
+    public LongAdder errors() {
+        return errors;
     }
 
     /** Exchanges under way. */

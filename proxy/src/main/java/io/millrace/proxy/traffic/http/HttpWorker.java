@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.net.loop.Seeds;
+import java.util.SplittableRandom;
 import io.millrace.proxy.net.loop.Allowance;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -57,11 +59,17 @@ public final class HttpWorker implements MemoryHolder {
     private final ResponseText responseText = new ResponseText();
     private final Response response = new Response();
     private final Http2RequestWriter http2Requests;
+    private final RequestSample sample;
 
     public HttpWorker(Worker worker) {
         this.worker = worker;
         this.http2Requests = new Http2RequestWriter(worker);
+        this.sample = new RequestSample(new SplittableRandom(Seeds.next()));
         worker.execute(() -> worker.memory().add(this));
+    }
+
+    public RequestSample sample() {
+        return sample;
     }
 
     Worker worker() {

@@ -19,7 +19,6 @@ import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Scoped;
 import io.millrace.proxy.control.report.DeliveryReport;
-import io.millrace.proxy.control.report.ReloadReport;
 import io.millrace.proxy.control.report.Words;
 import java.time.Instant;
 import java.util.List;
@@ -115,8 +114,7 @@ final class ApiDocument {
         delivery.put("description", "Only in the response to a change");
         for (Route route : routes) {
             if (route.takes() != null
-                    && Scoped.class.isAssignableFrom(route.takes())
-                    && route.gives() != ReloadReport.class) {
+                    && Scoped.class.isAssignableFrom(route.takes())) {
                 definitions
                         .withObjectProperty(route.gives().getSimpleName())
                         .withObjectProperty("properties")

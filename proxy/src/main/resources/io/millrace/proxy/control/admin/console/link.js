@@ -127,10 +127,11 @@ export class Link {
   }
 }
 
-/** What a refusal says; the node's are JSON with a detail. */
+/** What a refusal says; the node's are JSON with a detail, or with the problems of a configuration. */
 async function wordsOf(answer) {
   try {
-    return (await answer.json()).detail;
+    const {detail, problems} = await answer.json();
+    return detail ?? problems.join('\n');
   } catch {
     return `The node answered ${answer.status}.`;
   }

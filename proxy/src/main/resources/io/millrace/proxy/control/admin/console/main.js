@@ -12,6 +12,7 @@ import {History} from './history.js';
 import {Link} from './link.js';
 import {NowView} from './now.js';
 import {pictureOf} from './picture.js';
+import {ReloadPanel} from './reload.js';
 import {SteerDialog} from './steer.js';
 import {TopView} from './top.js';
 import {TrafficView} from './traffic.js';
@@ -56,6 +57,7 @@ const gtm = new GtmView(document.getElementById('traffic'), orders, api.get);
 const views = [top, new NowView(orders), traffic, gtm,
   new EgressView(document.getElementById('traffic'), orders),
   new DrillBanner(document.getElementById('drill'), (drill) => stopDrill.ask(drill)),
+  new ReloadPanel(beside, dialogs, api),
   new DrillPanel(beside, api, (picture) => newDrill.ask(picture)),
   new CapacityView(beside, api.get), new EventsView(beside), new AccountView(beside, (pool, client) => link.endpointOf(pool, client))];
 

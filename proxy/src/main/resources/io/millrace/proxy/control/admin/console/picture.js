@@ -34,6 +34,7 @@ export function pictureOf(report, history) {
     totals: {...totalsOf(listeners, report.node), queries},
     gtm: report.gtm,
     drill: report.drill,
+    reload: report.reload,
     capacity: report.capacity,
     links: report.links ?? [],
     problems: report.problems,

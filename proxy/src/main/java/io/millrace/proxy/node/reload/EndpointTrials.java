@@ -1,0 +1,153 @@
+package io.millrace.proxy.node.reload;
+
+import io.millrace.healthcheck.verdict.ProbeResult;
+import io.millrace.healthcheck.verdict.CheckTiming;
+import io.millrace.proxy.config.Config;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.List;
+import java.net.InetSocketAddress;
+import java.util.stream.Collectors;
+import io.millrace.healthcheck.schedule.Check;
+import io.millrace.proxy.config.Localhost;
+import java.util.stream.Stream;
+import io.millrace.proxy.net.tls.ClientTls;
+import java.net.InetAddress;
+import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.healthcheck.AdminState;
+import java.util.Comparator;
+import io.millrace.proxy.config.EndpointConfig;
+import io.millrace.proxy.config.HealthCheckConfig;
+import io.millrace.healthcheck.probe.Probe;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.UpstreamConfig;
+import io.millrace.proxy.net.tls.CheckMaterial;
+import io.millrace.proxy.backend.pool.Pool;
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.config.IpLiteral;
+import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.node.Node;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.node.TlsSetup;
+import java.time.Duration;
+import io.millrace.healthcheck.probe.Target;
+import io.millrace.proxy.control.report.PreviewReport.TrialResult;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One probe of each endpoint that a configuration adds, or checks in another way.
+ *
+ * <p>Limits: {@value #MAX_PROBES} probes, all at once. With the host names it takes less than the 4 s that a rollback
+ * may wait behind it in the admin API.
+ */
+@NullMarked
+final class EndpointTrials {
+    private static final int MAX_PROBES = 100;
+    private static final Duration NAME_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration PROBE_PATIENCE = Duration.ofSeconds(2);
+    private static final CheckTiming CONNECT_TIMING =
+            new CheckTiming(PROBE_PATIENCE, PROBE_PATIENCE, 1, 1, 0, PROBE_PATIENCE, PROBE_PATIENCE);
+
+    /** An endpoint with all that its check depends on. */
+    private record Candidate(
+            String pool,
+            InetSocketAddress address,
+            @Nullable HealthCheckConfig check,
+            UpstreamConfig upstream) {
+
+        static Candidate of(PoolConfig pool, EndpointConfig endpoint) {
+            HealthCheckConfig check = endpoint.healthCheck() != null ? endpoint.healthCheck() : pool.healthCheck();
+            return new Candidate(pool.name(), endpoint.address(), check, pool.upstream());
+        }
+    }
+
+    private final Node node;
+    private final Config next;
+    private final TlsSetup tls;
+    private final Set<String> notes;
+    private final Set<Candidate> known = new HashSet<>();
+    private final List<CompletableFuture<TrialResult>> trials = new ArrayList<>();
+
+    /** What cannot be probed is added to {@code notes}. */
+    EndpointTrials(Node node, Config next, TlsSetup tls, Set<String> notes) {
+        this.node = node;
+        this.next = next;
+        this.tls = tls;
+        this.notes = notes;
+    }
+
+    /** Failures come first. */
+    List<TrialResult> run() {
+        for (Pool pool : node.inForce().pools()) {
+            inService(pool.config()).forEach(endpoint -> known.add(Candidate.of(pool.config(), endpoint)));
+        }
+        List<PoolConfig> resolved = node.hostNames().resolveOnce(next, NAME_PATIENCE);
+        for (int i = 0; i < resolved.size(); i++) {
+            PoolConfig pool = resolved.get(i);
+            reportUnresolved(next.pools().get(i), pool);
+            pool.zones().forEach(zone -> zone.endpoints().forEach(endpoint -> start(pool, zone, endpoint)));
+        }
+        return trials.stream()
+                .map(CompletableFuture::join)
+                .sorted(Comparator.comparing(TrialResult::passed))
+                .toList();
+    }
+
+    private static Stream<EndpointConfig> inService(PoolConfig pool) {
+        return pool.zones().stream()
+                .flatMap(zone -> zone.endpoints().stream())
+                .filter(endpoint -> endpoint.state() != AdminState.MAINTENANCE);
+    }
+
+    private void reportUnresolved(PoolConfig written, PoolConfig resolved) {
+        Set<String> found = inService(resolved).map(EndpointConfig::hostName).collect(Collectors.toSet());
+        for (EndpointConfig endpoint : inService(written).toList()) {
+            if (endpoint.hostName() != null && !found.contains(endpoint.hostName()) && hasRoom()) {
+                String name = endpoint.hostName() + ":" + endpoint.address().getPort();
+                String problem = "the name gave no address of its own within " + NAME_PATIENCE.toSeconds() + " s";
+                trials.add(CompletableFuture.completedFuture(new TrialResult(written.name(), name, false, problem)));
+            }
+        }
+    }
+
+    private boolean hasRoom() {
+        if (trials.size() == MAX_PROBES) {
+            notes.add("only the first " + MAX_PROBES + " new endpoints were probed");
+        }
+        return trials.size() < MAX_PROBES;
+    }
+
+    private void start(PoolConfig pool, ZoneConfig zone, EndpointConfig endpoint) {
+        Candidate candidate = Candidate.of(pool, endpoint);
+        if (endpoint.state() == AdminState.MAINTENANCE || !known.add(candidate)) {
+            return;
+        }
+        HealthCheckConfig configured = candidate.check();
+        if (!zone.via().isEmpty()) {
+            notes.add("pool " + pool.name() + ": new endpoints behind links were not probed");
+        } else if (configured == null && next.udpPools().contains(pool.name())) {
+            notes.add("pool " + pool.name() + ": new UDP endpoints without a health check were not probed");
+        } else if (hasRoom()) {
+            ClientTls poolTls = tls.pools().get(pool.name());
+            Check check = configured == null
+                    ? connect(endpoint)
+                    : configured.of(endpoint, poolTls == null ? null : new CheckMaterial(poolTls));
+            String name = IpLiteral.textWithPort(endpoint.address());
+            trials.add(node.health()
+                    .probeOnce(check, PROBE_PATIENCE)
+                    .thenApply(result -> new TrialResult(
+                            pool.name(), name, result.outcome() == ProbeResult.Outcome.PASS, result.toString()))
+                    .completeOnTimeout(
+                            new TrialResult(pool.name(), name, false, "no result"),
+                            2 * PROBE_PATIENCE.toMillis(),
+                            TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private static Check connect(EndpointConfig endpoint) {
+        InetAddress fallback = endpoint.localhost() ? Localhost.IPV6 : null;
+        Target target = new Target(endpoint.address(), endpoint.hostName(), null, Target.ProxyHeader.NONE, fallback);
+        return new Check(new Probe.Tcp(), target, CONNECT_TIMING);
+    }
+}

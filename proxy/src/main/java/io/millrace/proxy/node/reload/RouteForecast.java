@@ -1,0 +1,178 @@
+package io.millrace.proxy.node.reload;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.traffic.wire.HeadRules;
+import io.millrace.proxy.control.report.PreviewReport;
+import java.util.LinkedHashMap;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.policy.RequestConditions;
+import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import io.millrace.proxy.traffic.wire.Progress;
+import java.net.InetSocketAddress;
+import java.util.stream.Collectors;
+import io.millrace.proxy.node.RouteTables;
+import io.millrace.proxy.config.RouteConfig;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import io.millrace.proxy.traffic.route.RouteTable;
+import io.millrace.proxy.config.Config;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.config.ListenerConfig;
+import java.util.function.Predicate;
+import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.control.report.PreviewReport.RouteShift;
+import io.millrace.proxy.control.report.PreviewReport.ShiftKind;
+import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+
+/** Where sampled requests would go under another configuration, by the route tables of the data path. Pure. */
+@NullMarked
+final class RouteForecast {
+    private static final String NO_ROUTE = "no route";
+    private static final String NO_LISTENER = "no listener";
+
+    /**
+     * Where a request goes.
+     *
+     * @param unless the routes that take it instead if it meets a condition that the sample cannot tell
+     */
+    private record Destination(String action, List<RouteConfig> unless) {
+        /** Equal for two destinations that treat any request alike. Not for display: it has header values. */
+        String identity() {
+            return action
+                    + unless.stream()
+                            .map(route -> route.match() + route.action().describe())
+                            .toList();
+        }
+
+        String describe() {
+            return unless.isEmpty()
+                    ? action
+                    : unless.stream()
+                            .map(RouteConfig::label)
+                            .limit(3)
+                            .collect(Collectors.joining(" or ", action + ", unless it matches route ", ""));
+        }
+    }
+
+    private RouteForecast() {}
+
+    /** @param samples by the name of the listener that they came to */
+    static List<RouteShift> of(Map<String, List<SampledRequest>> samples, Config active, Config next) {
+        double all = samples.values().stream()
+                .flatMap(List::stream)
+                .mapToDouble(SampledRequest::weight)
+                .sum();
+        Map<RouteShift, Double> weights = new LinkedHashMap<>();
+        for (ListenerConfig listener : active.listeners()) {
+            List<SampledRequest> requests = samples.get(listener.name());
+            if (requests == null) {
+                continue;
+            }
+            ListenerConfig successor = successor(listener, next);
+            SampleRouter before = new SampleRouter(listener);
+            SampleRouter after = successor == null ? null : new SampleRouter(successor);
+            for (SampledRequest request : requests) {
+                Destination from = before.route(request);
+                Destination to = after == null ? new Destination(NO_LISTENER, List.of()) : after.route(request);
+                if (!from.identity().equals(to.identity())) {
+                    RouteShift shift = new RouteShift(listener.name(), kind(from, to), from.describe(), to.describe(), 0);
+                    weights.merge(shift, request.weight(), Double::sum);
+                }
+            }
+        }
+        List<RouteShift> shifts = new ArrayList<>();
+        weights.forEach((shift, weight) ->
+                shifts.add(new RouteShift(shift.listener(), shift.kind(), shift.from(), shift.to(), 100 * weight / all)));
+        return shifts.stream()
+                .sorted(Comparator.comparingDouble(RouteShift::percent).reversed())
+                .limit(PreviewReport.MAX_ITEMS)
+                .toList();
+    }
+
+    private static ShiftKind kind(Destination from, Destination to) {
+        if (to.unless().isEmpty() && (to.action().equals(NO_ROUTE) || to.action().equals(NO_LISTENER))) {
+            return ShiftKind.LOST;
+        }
+        return from.unless().isEmpty() && to.unless().isEmpty() ? ShiftKind.MOVED : ShiftKind.UNKNOWN;
+    }
+
+    /** The listener that would get a listener's clients, whatever its name; null if none speaks their protocol. */
+    static @Nullable ListenerConfig successor(ListenerConfig listener, Config next) {
+        return next.listeners().stream()
+                .filter(other -> other.protocol() == listener.protocol())
+                .filter(other -> listener.binds().stream().anyMatch(bind -> takes(other, listener, bind)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether {@code next} listens on an address of {@code before}. Port 0 stays with the listener's name. */
+    static boolean takes(ListenerConfig next, ListenerConfig before, InetSocketAddress address) {
+        return (address.getPort() != 0 || next.name().equals(before.name()))
+                && (next.protocol() == Protocol.UDP) == (before.protocol() == Protocol.UDP)
+                && next.binds().stream()
+                        .anyMatch(bind -> bind.equals(address)
+                                || (bind.getPort() == address.getPort()
+                                        && bind.getAddress().isAnyLocalAddress()));
+    }
+
+    /** The routes of one listener. A condition on headers or the query is noted, and counts as not met. */
+    private static final class SampleRouter {
+        private final ListenerConfig listener;
+        private final RouteTable<RouteConfig> table;
+        private final RequestHead head = new RequestHead(new HeadRules(1024, 1024, 2, HeadRules.UnderscoreNames.ALLOW));
+        private final Set<RouteConfig> undecided = new LinkedHashSet<>();
+        private String path = "";
+
+        SampleRouter(ListenerConfig listener) {
+            this.listener = listener;
+            this.table = RouteTables.of(listener, route -> route, this::condition);
+        }
+
+        private @Nullable Predicate<RequestHead> condition(RouteConfig route) {
+            MatchConfig match = route.match();
+            if (match.headers().isEmpty() && match.query().isEmpty()) {
+                return RequestConditions.of(match);
+            }
+            Predicate<RequestHead> method = RequestConditions.of(
+                    new MatchConfig(List.of(), List.of(), List.of(), match.methods(), List.of(), List.of()));
+            return request -> {
+                // The table asks for the condition before it tries a regular expression.
+                boolean onPath = match.pathRegexes().isEmpty()
+                        || match.pathRegexes().stream().anyMatch(regex -> regex.matcher(path).find());
+                if (onPath && (method == null || method.test(request))) {
+                    undecided.add(route);
+                }
+                return false;
+            };
+        }
+
+        Destination route(SampledRequest request) {
+            // The cut may have split an escape.
+            path = request.cut() ? request.path().replaceFirst("%.?$", "") : request.path();
+            byte[] text = "%s %s HTTP/1.1\r\nHost: %s\r\n\r\n"
+                    .formatted(request.method(), path.isEmpty() ? "/" : path, request.host())
+                    .getBytes(ISO_8859_1);
+            head.reset();
+            System.arraycopy(text, 0, head.room(text.length), 0, text.length);
+            head.fed(text.length);
+            undecided.clear();
+            RouteConfig route = head.advance() == Progress.COMPLETE ? table.match(head) : null;
+            if (request.cut()) {
+                listener.routes().stream().filter(this::dependsOnRest).forEach(undecided::add);
+            }
+            return new Destination(route == null ? NO_ROUTE : route.action().describe(), List.copyOf(undecided));
+        }
+
+        private boolean dependsOnRest(RouteConfig route) {
+            return !route.match().pathRegexes().isEmpty()
+                    || route.match().paths().stream()
+                            .anyMatch(own -> own.startsWith(path, own.startsWith("=") ? 1 : 0));
+        }
+    }
+}
