@@ -166,7 +166,7 @@ final class ReloadCalls {
         for (int missed = 0; ; missed++) {
             try {
                 var unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-                last = client.get("/reload");
+                last = client.get("/reload/status");
                 return last.as(ReloadStatus.class);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();

@@ -101,9 +101,9 @@ class ClusterReloadIT {
         ctl(nodes.get(1), 0, "rollback --scope cluster");
         assertThat(whoServes()).containsOnly("old");
 
-        awaitValue(first, "/reload", "/cluster/state", "undone");
+        awaitValue(first, "/reload/status", "/cluster/state", "undone");
         CompletableFuture<String> stopped = ctlInBackground(first, 1, "reload --scope cluster --guard 10m");
-        awaitValue(last, "/reload", "/cluster/nodes/0/step", "watching");
+        awaitValue(last, "/reload/status", "/cluster/nodes/0/step", "watching");
         assertThat(whoServes()).containsExactly("new", "old", "old");
         assertThat(ctl(last, 1, "reload")).contains("a reload of the cluster is under way");
         assertThat(ctl(last, 1, "reload --scope cluster")).contains("a reload of the cluster is under way");

@@ -161,8 +161,8 @@ class UndoReloadIT {
             }
         }
 
-        awaitValue(node, "/reload", "/guard/state", "reverted");
-        assertThat(read(node, "/reload", "/guard/detail").asText()).startsWith("listener " + listener + ": 10 of 10");
+        awaitValue(node, "/reload/status", "/guard/state", "reverted");
+        assertThat(read(node, "/reload/status", "/guard/detail").asText()).startsWith("listener " + listener + ": 10 of 10");
         assertThat(get(node, "/img", 0)).isEqualTo("one");
     }
 
@@ -186,7 +186,7 @@ class UndoReloadIT {
         assertThat(ctl(node, 2, "reload --scope cluster")).contains("this node has no cluster");
         node.edit(text.substring(0, text.indexOf("  - { name: app")).replace("pool: app", "pool: files"));
         CompletableFuture<String> guarded = ctlInBackground(node, 1, "reload --guard 10m");
-        awaitValue(node, "/reload", "/guard/state", "watching");
+        awaitValue(node, "/reload/status", "/guard/state", "watching");
         assertThat(ctl(node, 0, "status")).contains("a reload is being watched");
 
         ctl(node, 0, "rollback --reason oops");

@@ -76,7 +76,7 @@ public final class ReloadRoutes {
         HttpResponseStatus refused = HttpResponseStatus.UNPROCESSABLE_ENTITY;
         return List.of(
                 Route.get(
-                        "/reload",
+                        "/reload/status",
                         "Show whether the file differs, and how the last reload's guard stands",
                         ReloadStatus.class,
                         call -> Answer.json(routes.status())),
