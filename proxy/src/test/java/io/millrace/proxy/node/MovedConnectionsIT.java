@@ -436,6 +436,27 @@ class MovedConnectionsIT {
     }
 
     @Test
+    void aConnectionLoginIsCompletedInTheOldProcess() throws Exception {
+        String challenge = "HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: NTLM Mg==\r\nContent-Length: 0\r\n\r\n";
+        String step = "GET / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM MQ==\r\n\r\n";
+        String text = start(Setup.http(backend(connection -> {
+            for (String response : List.of(challenge, challenge, Answers.ok("in"))) {
+                connection.requestOrNull();
+                connection.send(response);
+            }
+        })));
+        RawClient client = connect();
+        client.exchange(step);
+
+        release(text);
+
+        assertThat(client.exchange(step).closes()).isFalse();
+        WireResponse last = client.exchange(step);
+        assertThat(last.text()).isEqualTo("in");
+        assertThat(last.closes()).isTrue();
+    }
+
+    @Test
     void whatCannotMoveIsServedAndToldToReconnect() throws Exception {
         String address = backend(connection -> {
             for (WireRequest request = connection.requestOrNull(); request != null; request = connection.requestOrNull()) {

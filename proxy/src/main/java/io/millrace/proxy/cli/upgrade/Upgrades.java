@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.net.loop.Worker;
 import java.util.stream.Stream;
 import io.millrace.proxy.node.Versions;
 import java.util.Map;
@@ -183,6 +184,8 @@ public final class Upgrades implements AutoCloseable {
             throws InterruptedException {
         Command asked = Objects.requireNonNull(command.get());
         Predecessor predecessor;
+        List<Worker> workers = node.context().workers().all();
+        workers.forEach(worker -> worker.startsChild(true));
         try {
             predecessor = startSuccessor(asked, node, reloads);
             predecessor.handOver(reloads);
@@ -193,6 +196,8 @@ public final class Upgrades implements AutoCloseable {
             LOG.error("the upgrade failed by a bug in Millrace", bug);
             refuse(asked, ExitCode.FAILED, "internal error in Millrace; see the node's log");
             return false;
+        } finally {
+            workers.forEach(worker -> worker.startsChild(false));
         }
         long successor = predecessor.successor().pid();
         systemd.replacedBy(successor);

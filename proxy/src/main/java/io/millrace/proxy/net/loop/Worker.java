@@ -47,6 +47,7 @@ public final class Worker {
     private long ranNanos;
     private volatile long ticks;
     private volatile boolean batchesEvents;
+    private volatile boolean startsChild;
     private volatile long cutOffNanos;
     private volatile long cutOffDelayNanos;
 
@@ -184,6 +185,15 @@ public final class Worker {
 
     public boolean batchesEvents() {
         return batchesEvents;
+    }
+
+    /** Notes that a child process is starting, which at first holds copies of all file descriptors. Threading: any. */
+    public void startsChild(boolean now) {
+        startsChild = now;
+    }
+
+    public boolean startsChild() {
+        return startsChild;
     }
 
     /** This worker's part in the node's memory budget. */

@@ -479,8 +479,8 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         connecting = null;
         output.dropUnsent();
         input.close();
-        if (adopted && registration != null) {
-            // The predecessor may not have closed its copy yet, and epoll would go on reporting the closed number.
+        if ((adopted || share.worker.startsChild()) && registration != null) {
+            // While another process has a copy, epoll would report this socket's events for the next one with its number.
             registration.cancel();
         }
         closeDescriptor();

@@ -97,6 +97,16 @@ public final class TransferChannel implements TransferSink, Closeable {
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + kind.length + body.length);
         frame.putInt(kind.length).putInt(body.length).putInt(descriptors.size());
         frame.put(kind).put(body).flip();
+        try {
+            write(frame, descriptors, deadlineNanos);
+        } catch (IOException e) {
+            // The receiver would take the next message, and its descriptors, for the rest of this one.
+            channel.shutdownOutput();
+            throw e;
+        }
+    }
+
+    private void write(ByteBuffer frame, List<Integer> descriptors, long deadlineNanos) throws IOException {
         while (frame.hasRemaining()) {
             if (channel.write(frame) == 0) {
                 await(SelectionKey.OP_WRITE, deadlineNanos);

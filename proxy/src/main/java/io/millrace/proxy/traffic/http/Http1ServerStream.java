@@ -233,7 +233,7 @@ final class Http1ServerStream implements DownstreamStream {
         if (framing == BodyFraming.UNTIL_CLOSE
                 || (!body.complete() && !canDiscardBody())
                 || connection.draining()
-                || worker.endsKeepAlive()) {
+                || (worker.endsKeepAlive() && !response.challengesConnection())) {
             persistence = Persistence.CLOSING;
         }
         boolean sayEmpty = received == BodyFraming.NONE && response.framing(exchange.toHead()) != BodyFraming.NONE;

@@ -98,6 +98,19 @@ class TransferChannelIT {
     }
 
     @Test
+    void nothingFollowsAMessageThatWasSentInPart() throws IOException {
+        try (TransferChannel sending = new TransferChannel(raw)) {
+            sending.timeout(Duration.ZERO);
+            TransferMessage large = TransferMessage.of("large", out -> out.write(new byte[TransferMessage.MAX_BODY_BYTES]));
+
+            assertThatThrownBy(() -> sending.send(large)).isInstanceOf(SocketTimeoutException.class);
+
+            assertThatThrownBy(receiving::receive).isInstanceOf(EOFException.class);
+            assertThatThrownBy(() -> sending.send(TransferMessage.of("next"))).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     void knowsTheProcessAtTheOtherEnd() throws IOException {
         assertThat(receiving.peer().pid()).isEqualTo(ProcessHandle.current().pid());
     }
