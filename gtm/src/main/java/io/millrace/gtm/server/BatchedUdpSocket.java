@@ -27,6 +27,7 @@ final class BatchedUdpSocket implements BoundPort {
     private static final int SO_SNDBUF = 7;
     private static final int SO_RCVBUF = 8;
     private static final int SO_REUSEPORT = 15;
+    private static final int SO_RCVTIMEO = 20;
     private static final int IPPROTO_IP = 0;
     private static final int IP_PKTINFO = 8;
     private static final int IP_MTU_DISCOVER = 10;
@@ -38,6 +39,7 @@ final class BatchedUdpSocket implements BoundPort {
     private static final int MSG_DONTWAIT = 0x40;
     private static final int MSG_WAITFORONE = 0x10000;
     private static final int SHUT_RD = 0;
+    private static final int EAGAIN = 11;
     private static final long ERROR_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
@@ -46,6 +48,9 @@ final class BatchedUdpSocket implements BoundPort {
      */
     private static final long COALESCE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
+    /** A {@code timeval} of 250 ms. A shared socket must not be shut down, so only a timeout ends its thread's wait. */
+    private static final int[] RECEIVE_TIMEOUT = {0, 0, 250_000, 0};
+
     private final ServerState state;
     private final QueryHandler handler;
     private final DatagramBatch batch;
@@ -53,17 +58,14 @@ final class BatchedUdpSocket implements BoundPort {
     private final int fd;
     private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
     private volatile boolean closing;
+    private boolean shared;
 
     BatchedUdpSocket(InetSocketAddress address, boolean freeBind, ServerState state, ThreadFactory threads)
             throws IOException {
-        boolean ipv6 = address.getAddress() instanceof Inet6Address;
-        this.state = state;
-        this.threads = threads;
-        this.handler = new QueryHandler(state, false);
-        this.batch = new DatagramBatch(ipv6);
-        this.fd = Libc.check(Libc.socket(ipv6 ? DatagramBatch.AF_INET6 : DatagramBatch.AF_INET, SOCK_DGRAM_CLOEXEC, 0));
+        this(address, open(address), state, threads);
+        shared = false;
         try {
-            configure(ipv6, address.getAddress().isAnyLocalAddress());
+            configure(address.getAddress() instanceof Inet6Address, address.getAddress().isAnyLocalAddress());
             Libc.check(setOption(IPPROTO_IP, IP_FREEBIND, freeBind ? 1 : 0));
             byte[] socketAddress = socketAddress(address);
             Libc.check(Libc.bind(fd, socketAddress, socketAddress.length));
@@ -73,8 +75,33 @@ final class BatchedUdpSocket implements BoundPort {
         }
     }
 
+    /** Takes over another process's socket. */
+    BatchedUdpSocket(InetSocketAddress address, int fd, ServerState state, ThreadFactory threads) {
+        this.state = state;
+        this.threads = threads;
+        this.handler = new QueryHandler(state, false);
+        this.batch = new DatagramBatch(address.getAddress() instanceof Inet6Address);
+        this.fd = fd;
+        this.shared = true;
+    }
+
+    private static int open(InetSocketAddress address) throws IOException {
+        int family = address.getAddress() instanceof Inet6Address ? DatagramBatch.AF_INET6 : DatagramBatch.AF_INET;
+        return Libc.check(Libc.socket(family, SOCK_DGRAM_CLOEXEC, 0));
+    }
+
+    int descriptor() {
+        return fd;
+    }
+
+    @Override
+    public void markShared() {
+        shared = true;
+    }
+
     private void configure(boolean ipv6, boolean wildcard) throws IOException {
         Libc.check(setOption(SOL_SOCKET, SO_REUSEPORT, 1));
+        Libc.check(Libc.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, RECEIVE_TIMEOUT, RECEIVE_TIMEOUT.length * Integer.BYTES));
         if (ipv6) {
             Libc.check(setOption(IPPROTO_IPV6, IPV6_V6ONLY, 0));
         }
@@ -111,17 +138,19 @@ final class BatchedUdpSocket implements BoundPort {
 
     private void serve() {
         while (!closing) {
-            serveBatch();
+            serveBatch(MSG_WAITFORONE);
         }
-        // What arrived last is answered too. After the shutdown, this does not block.
-        serveBatch();
+        // What arrived last is answered too.
+        serveBatch(MSG_DONTWAIT);
     }
 
-    private void serveBatch() {
-        int received = Libc.recvmmsg(fd, batch.queryHeaders(), DatagramBatch.CAPACITY, MSG_WAITFORONE, 0);
+    private void serveBatch(int flags) {
+        int received = Libc.recvmmsg(fd, batch.queryHeaders(), DatagramBatch.CAPACITY, flags, 0);
         if (received < 0) {
-            // A signal or a shortage of kernel memory; both pass.
-            LockSupport.parkNanos(ERROR_PAUSE_NANOS);
+            if (Libc.errno() != EAGAIN) {
+                // A signal or a shortage of kernel memory; both pass.
+                LockSupport.parkNanos(ERROR_PAUSE_NANOS);
+            }
             return;
         }
         long nowNanos = System.nanoTime();
@@ -153,14 +182,21 @@ final class BatchedUdpSocket implements BoundPort {
     }
 
     @Override
-    public void close() {
-        closing = true;
-        // On an unconnected socket this fails with ENOTCONN, but wakes the thread all the same.
-        Libc.shutdown(fd, SHUT_RD);
-        try {
-            stopped.join();
-        } finally {
-            Libc.close(fd);
+    public void stop() {
+        if (closing) {
+            return;
         }
+        closing = true;
+        if (!shared) {
+            // On an unconnected socket this fails with ENOTCONN, but wakes the thread all the same.
+            Libc.shutdown(fd, SHUT_RD);
+        }
+        stopped = stopped.whenComplete((result, failure) -> Libc.close(fd));
+    }
+
+    @Override
+    public void close() {
+        stop();
+        stopped.join();
     }
 }

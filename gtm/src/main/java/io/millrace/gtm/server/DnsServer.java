@@ -1,5 +1,6 @@
 package io.millrace.gtm.server;
 
+import java.util.concurrent.TimeUnit;
 import io.millrace.gtm.zone.Zones;
 import io.netty.channel.ChannelException;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -34,23 +35,7 @@ public final class DnsServer implements AutoCloseable {
         void abort();
     }
 
-    /** The sockets of one address, whose port is never 0. */
-    private record Binding(InetSocketAddress address, List<BoundPort> ports) {
-        boolean overlaps(InetSocketAddress other) {
-            return address.getPort() == other.getPort()
-                    && (address.equals(other)
-                            || address.getAddress().isAnyLocalAddress()
-                            || other.getAddress().isAnyLocalAddress());
-        }
-
-        void start() {
-            ports.forEach(BoundPort::start);
-        }
-
-        void close() {
-            ports.forEach(BoundPort::close);
-        }
-    }
+    private static final long DRAIN_SECONDS = 5;
 
     private final ServerState state = new ServerState();
     private final TcpConnections connections = new TcpConnections(state);
@@ -59,9 +44,10 @@ public final class DnsServer implements AutoCloseable {
     private final boolean nativeTransport;
 
     /** By configured address. */
-    private volatile Map<InetSocketAddress, Binding> bindings = Map.of();
+    private volatile Map<InetSocketAddress, AddressPorts> bindings = Map.of();
 
     private @Nullable ServerLoop loop;
+    private boolean handedOver;
 
     /**
      * Creates a server without sockets or threads.
@@ -76,14 +62,19 @@ public final class DnsServer implements AutoCloseable {
 
     /** Binds the addresses that are new. On failure nothing has changed, and the message says what to do. */
     public Prepared prepare(DnsSettings settings, Zones zones) throws IOException {
+        return prepare(settings, zones, DnsPredecessor.NONE);
+    }
+
+    /** The same beside a process whose sockets this server takes over. Needs the native transport. */
+    public Prepared prepare(DnsSettings settings, Zones zones, DnsPredecessor predecessor) throws IOException {
         ServerState.Active active = new ServerState.Active(settings, zones, limiterFor(settings.rateLimit()));
-        Map<InetSocketAddress, Binding> next = new LinkedHashMap<>();
-        List<Binding> added = new ArrayList<>();
+        Map<InetSocketAddress, AddressPorts> next = new LinkedHashMap<>();
+        List<AddressPorts> added = new ArrayList<>();
         for (InetSocketAddress address : settings.binds().stream().distinct().toList()) {
             try {
                 boolean virtual = settings.virtualAddresses().contains(address.getAddress());
-                next.put(
-                        address, bindings.containsKey(address) ? bindings.get(address) : bind(address, virtual, added));
+                AddressPorts kept = bindings.get(address);
+                next.put(address, kept == null ? bind(address, virtual, added, predecessor) : kept);
             } catch (IOException | ChannelException | UnsupportedOperationException e) {
                 discard(added);
                 throw BindProbe.explain(address, e);
@@ -93,8 +84,8 @@ public final class DnsServer implements AutoCloseable {
             @Override
             public void commit() {
                 state.activate(active);
-                added.forEach(Binding::start);
-                List<Binding> removed = new ArrayList<>(bindings.values());
+                predecessor.onceServing(() -> added.forEach(AddressPorts::start));
+                List<AddressPorts> removed = new ArrayList<>(bindings.values());
                 removed.removeAll(next.values());
                 bindings = next;
                 discard(removed);
@@ -117,33 +108,67 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /** The binding joins {@code added} before its first socket is opened, so that a failure closes all of them. */
-    private Binding bind(InetSocketAddress configured, boolean virtual, List<Binding> added) throws IOException {
-        boolean sharesOwnPort = Stream.concat(bindings.values().stream(), added.stream())
-                .anyMatch(binding -> binding.overlaps(configured));
-        boolean absent = virtual
-                && configured.getPort() != 0
-                && NetworkInterface.getByInetAddress(configured.getAddress()) == null;
-        InetSocketAddress address = sharesOwnPort || absent ? configured : BindProbe.requireFree(configured);
+    private AddressPorts bind(InetSocketAddress configured, boolean virtual, List<AddressPorts> added, DnsPredecessor predecessor)
+            throws IOException {
+        DnsSockets inherited = predecessor.take(configured);
+        InetSocketAddress address = inherited == null ? probe(configured, virtual, added, predecessor) : inherited.bound();
         if (loop == null) {
             loop = new ServerLoop(nativeTransport);
         }
-        Binding binding = new Binding(address, new ArrayList<>());
+        int batchedThreads = nativeTransport && Libc.AVAILABLE ? udpThreads : 0;
+        AddressPorts binding = new AddressPorts(
+                address, virtual, new AddressPorts.Serving(loop, connections, batchedThreads, udpThreadFactory));
         added.add(binding);
-        binding.ports().add(new TcpPort(address, virtual, loop, connections));
-        if (nativeTransport && Libc.AVAILABLE) {
-            for (int i = 0; i < udpThreads; i++) {
-                binding.ports().add(new BatchedUdpSocket(address, virtual, state, udpThreadFactory));
-            }
-        } else {
-            binding.ports().add(new NettyUdpPort(address, virtual, state, loop));
+        if (inherited != null) {
+            binding.adopt(inherited);
         }
+        binding.bind(predecessor);
         return binding;
     }
 
+    /** Returns the address to bind. */
+    private InetSocketAddress probe(
+            InetSocketAddress configured, boolean virtual, List<AddressPorts> added, DnsPredecessor predecessor)
+            throws IOException {
+        boolean absent = virtual
+                && configured.getPort() != 0
+                && NetworkInterface.getByInetAddress(configured.getAddress()) == null;
+        if (!absent && predecessor.overlaps(configured)) {
+            // The bind may come too late to refuse an address that the machine does not have.
+            BindProbe.requireFree(new InetSocketAddress(configured.getAddress(), 0));
+            return configured;
+        }
+        boolean sharesOwnPort = Stream.concat(bindings.values().stream(), added.stream())
+                .anyMatch(binding -> binding.overlaps(configured));
+        return sharesOwnPort || absent ? configured : BindProbe.requireFree(configured);
+    }
+
+    /** The sockets for a successor, by configured address. This server keeps them and serves on. Needs epoll. */
+    public Map<InetSocketAddress, DnsSockets> share() {
+        Map<InetSocketAddress, DnsSockets> shared = new LinkedHashMap<>();
+        bindings.forEach((configured, binding) -> {
+            DnsSockets sockets = binding.share();
+            if (sockets != null) {
+                shared.put(configured, sockets);
+            }
+        });
+        return shared;
+    }
+
+    /** Leaves new queries and connections to the successor. {@link #close} then lets open connections finish first. */
+    public void handOver() {
+        handedOver = true;
+        bindings.values().forEach(AddressPorts::stop);
+    }
+
     /** Closes sockets that are not in use. A server without any has no threads either. */
-    private void discard(List<Binding> unused) {
-        unused.forEach(Binding::close);
+    private void discard(List<AddressPorts> unused) {
+        unused.forEach(AddressPorts::stop);
+        unused.forEach(AddressPorts::close);
         if (bindings.isEmpty() && loop != null) {
+            if (handedOver) {
+                connections.closeWhenQuiet(loop.eventLoop()).awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
+            }
             loop.runAndAwaitClosed(connections::closeAll);
             loop.shutDown();
             loop = null;
@@ -152,7 +177,7 @@ public final class DnsServer implements AutoCloseable {
 
     /** The bound addresses, in the order of the active settings. */
     public List<InetSocketAddress> addresses() {
-        return bindings.values().stream().map(Binding::address).toList();
+        return bindings.values().stream().map(AddressPorts::address).toList();
     }
 
     public long count(DnsCounter counter) {
@@ -166,7 +191,7 @@ public final class DnsServer implements AutoCloseable {
     /** Closes all sockets and connections, and waits for the threads to end. */
     @Override
     public void close() {
-        List<Binding> all = List.copyOf(bindings.values());
+        List<AddressPorts> all = List.copyOf(bindings.values());
         bindings = Map.of();
         discard(all);
     }

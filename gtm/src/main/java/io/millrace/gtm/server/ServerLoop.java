@@ -1,5 +1,6 @@
 package io.millrace.gtm.server;
 
+import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -89,6 +90,14 @@ final class ServerLoop {
     @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done about a failed close.
     static void close(Channel channel) {
         channel.close();
+    }
+
+    static void close(int descriptor) {
+        try {
+            new FileDescriptor(descriptor).close();
+        } catch (IOException ignored) {
+            // The descriptor is gone whatever close reports.
+        }
     }
 
     /** Runs a task that closes channels. NIO frees their addresses only at the next poll, so this waits for one. */

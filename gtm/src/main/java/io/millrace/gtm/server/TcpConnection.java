@@ -32,6 +32,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(8 * 1024, 16 * 1024);
     private static final int READ_BYTES = 2048;
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Channel channel;
     private final TcpConnections connections;
@@ -150,6 +151,11 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
             connections.state.count(DnsCounter.TCP_TIMED_OUT);
             close();
         }
+    }
+
+    /** Whether no query is under way, and none is likely to be on the wire. */
+    boolean isQuiet() {
+        return !input.isReadable() && channel.isWritable() && System.nanoTime() - lastQueryNanos >= QUIET_NANOS;
     }
 
     void close() {

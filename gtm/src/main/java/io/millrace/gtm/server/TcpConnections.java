@@ -1,5 +1,9 @@
 package io.millrace.gtm.server;
 
+import java.util.concurrent.TimeUnit;
+import io.netty.util.concurrent.Promise;
+import io.netty.util.concurrent.Future;
+import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /** The open TCP connections of a server, in order of their last query, and their limits. Runs on the event loop. */
 @NullMarked
 final class TcpConnections {
+
+    private static final long SWEEP_MILLIS = 50;
 
     final ServerState state;
     final QueryHandler handler;
@@ -61,6 +67,19 @@ final class TcpConnections {
 
     void closeAll() {
         List.copyOf(all).forEach(TcpConnection::close);
+    }
+
+    /** Closes each connection at its next pause, and completes when none is left. Callable from any thread. */
+    Future<Void> closeWhenQuiet(EventLoop loop) {
+        Promise<Void> none = loop.newPromise();
+        Runnable sweep = () -> {
+            List.copyOf(all).stream().filter(TcpConnection::isQuiet).forEach(TcpConnection::close);
+            if (all.isEmpty()) {
+                none.trySuccess(null);
+            }
+        };
+        Future<?> sweeps = loop.scheduleWithFixedDelay(sweep, 0, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+        return none.addListener(done -> sweeps.cancel(false));
     }
 
     private void append(TcpConnection connection) {

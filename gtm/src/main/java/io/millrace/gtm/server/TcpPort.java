@@ -1,5 +1,6 @@
 package io.millrace.gtm.server;
 
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -29,6 +30,19 @@ final class TcpPort implements BoundPort {
         channel.config().setOption(ChannelOption.SO_RCVBUF, TcpConnection.SOCKET_BUFFER_BYTES);
         channel.pipeline().addLast(new Acceptor(connections));
         ServerLoop.await(loop.bind(channel, address, freeBind));
+    }
+
+    /** Takes over another process's socket. */
+    TcpPort(int descriptor, ServerLoop loop, TcpConnections connections) {
+        this.loop = loop;
+        channel = new EpollServerSocketChannel(descriptor);
+        channel.config().setAutoRead(false);
+        channel.pipeline().addLast(new Acceptor(connections));
+        loop.eventLoop().register(channel).syncUninterruptibly();
+    }
+
+    int descriptor() {
+        return ((EpollServerSocketChannel) channel).fd().intValue();
     }
 
     @Override

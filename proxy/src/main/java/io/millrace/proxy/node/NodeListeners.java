@@ -20,6 +20,7 @@ import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.listener.Admission;
 import io.millrace.proxy.traffic.listener.BindException;
 import io.millrace.proxy.traffic.listener.BoundSocket;
+import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import java.io.DataInput;
@@ -72,6 +73,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     private final Workers workers;
     private final Inheritance inheritance;
+    private final FlowTransfer flows;
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
@@ -88,6 +90,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             Supplier<Map<String, ListenerSettings>> settings,
             Inheritance inheritance) {
         this.inheritance = inheritance;
+        this.flows = new FlowTransfer(workers, this::sockets, inheritance);
         this.workers = workers;
         this.httpWorkers = workers.all().stream().map(HttpWorker::new).toList();
         this.admission = admission;
@@ -235,7 +238,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     @Override
     public boolean receive(TransferMessage message) throws IOException {
         if (!message.kind().equals(TAKEN)) {
-            return false;
+            return flows.receive(message);
         }
         DataInput body = message.body();
         Set<String> taken = new HashSet<>();
@@ -247,12 +250,19 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     @Override
+    public void copy(TransferSink successor) throws IOException {
+        flows.copy(moving, successor);
+    }
+
+    @Override
     public void pause(TransferSink successor) throws IOException {
         workers.onEach(worker -> moving.forEach(socket -> socket.pause(worker)));
+        flows.pause(moving, successor);
     }
 
     @Override
     public void resume() {
+        flows.resume();
         sockets().forEach(BoundSocket::resume);
     }
 
@@ -272,5 +282,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     public void close() {
         workers.onEach(worker -> worker.connections().forEach(DownstreamConnection::abort));
         sockets().forEach(BoundSocket::close);
+        flows.close();
     }
 }

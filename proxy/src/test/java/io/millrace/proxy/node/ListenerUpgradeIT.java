@@ -22,7 +22,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.StandardSocketOptions;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,31 +36,13 @@ class ListenerUpgradeIT {
 
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 
-    private final List<Node> nodes = new ArrayList<>();
-    private final List<InProcessUpgrade> upgrades = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        upgrades.forEach(InProcessUpgrade::close);
-        nodes.forEach(node -> node.stop(Duration.ZERO));
-    }
+    @RegisterExtension
+    final UpgradedNodes nodes = new UpgradedNodes();
 
     private static Config config(int workers, String bind, String body) {
         return TestNode.config(workers, """
                 listeners: [ { name: web, bind: "%s", protocol: http, respond: { body: %s } } ]
                 """.formatted(bind, body));
-    }
-
-    private Node start(Config config) throws NodeStartException {
-        nodes.add(Node.start(config));
-        return nodes.get(nodes.size() - 1);
-    }
-
-    private InProcessUpgrade begin(Node old, Config next) throws Exception {
-        InProcessUpgrade upgrade = new InProcessUpgrade(old, next);
-        upgrades.add(upgrade);
-        nodes.add(upgrade.successor());
-        return upgrade;
     }
 
     /** Enough clients to reach every worker's socket. */
@@ -83,9 +65,9 @@ class ListenerUpgradeIT {
     @ParameterizedTest
     @CsvSource({"3, 1", "1, 3"})
     void clientsThatComeDuringThePauseReachTheSuccessor(int workers, int nextWorkers) throws Exception {
-        Node old = start(config(workers, "127.0.0.1:0", "old"));
+        Node old = nodes.start(config(workers, "127.0.0.1:0", "old"));
         InetSocketAddress address = old.addresses("web").get(0);
-        InProcessUpgrade upgrade = begin(old, config(nextWorkers, "127.0.0.1:0", "new"));
+        InProcessUpgrade upgrade = nodes.begin(old, config(nextWorkers, "127.0.0.1:0", "new"));
         expect("old", send(address));
 
         upgrade.pause();
@@ -103,14 +85,14 @@ class ListenerUpgradeIT {
     void aFailedSuccessorLosesNothingAndTheNextOneTakesOver(String before, String after) throws Exception {
         int port = ReservedPort.next();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        Node old = start(config(1, before + ":" + port, "old"));
-        InProcessUpgrade failing = begin(old, config(2, after + ":" + port, "new"));
+        Node old = nodes.start(config(1, before + ":" + port, "old"));
+        InProcessUpgrade failing = nodes.begin(old, config(2, after + ":" + port, "new"));
         failing.pause();
         List<RawClient> waiting = send(address);
         failing.fail();
         expect("old", waiting);
 
-        InProcessUpgrade upgrade = begin(old, config(2, after + ":" + port, "new"));
+        InProcessUpgrade upgrade = nodes.begin(old, config(2, after + ":" + port, "new"));
         upgrade.pause();
         upgrade.release();
         expect("new", send(address));
@@ -118,9 +100,9 @@ class ListenerUpgradeIT {
 
     @Test
     void anAddressThatTheSuccessorDropsServesUntilTheRelease() throws Exception {
-        Node old = start(config(1, "127.0.0.1:0", "old"));
+        Node old = nodes.start(config(1, "127.0.0.1:0", "old"));
         InetSocketAddress address = old.addresses("web").get(0);
-        InProcessUpgrade upgrade = begin(old, config(1, "127.0.0.2:0", "new"));
+        InProcessUpgrade upgrade = nodes.begin(old, config(1, "127.0.0.2:0", "new"));
         upgrade.pause();
         expect("old", send(address));
         upgrade.release();
@@ -130,10 +112,10 @@ class ListenerUpgradeIT {
     @Test
     void aPortOfAnotherProgramIsRefused() throws Exception {
         int port = ReservedPort.next();
-        Node old = start(config(1, "127.0.0.1:" + port, "old"));
+        Node old = nodes.start(config(1, "127.0.0.1:" + port, "old"));
         try (ServerSocket other = new ServerSocket()) {
             other.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), port));
-            assertThatThrownBy(() -> begin(old, config(1, "127.0.0.2:" + port, "new")))
+            assertThatThrownBy(() -> nodes.begin(old, config(1, "127.0.0.2:" + port, "new")))
                     .hasMessageContaining("in use by another program");
         }
         expect("old", send(old.addresses("web").get(0)));
@@ -141,15 +123,10 @@ class ListenerUpgradeIT {
 
     @Test
     void upgradesDoNotAddDescriptors() throws Exception {
-        Node node = start(config(2, "127.0.0.1:0", "a"));
+        Node node = nodes.start(config(2, "127.0.0.1:0", "a"));
         int before = OpenDescriptors.count();
         for (int round = 0; round < 2; round++) {
-            try (InProcessUpgrade upgrade = begin(node, config(2, "127.0.0.1:0", "a"))) {
-                upgrade.pause();
-                upgrade.release();
-                node.stop(Duration.ZERO);
-                node = upgrade.successor();
-            }
+            node = nodes.upgrade(node, config(2, "127.0.0.1:0", "a"));
         }
         Await.until("the descriptors are back", () -> OpenDescriptors.count() <= before);
     }

@@ -300,6 +300,10 @@ public final class Pool {
         return downEndpoints;
     }
 
+    public boolean has(Endpoint endpoint) {
+        return places.containsKey(endpoint);
+    }
+
     /** The place of an endpoint that it has. */
     public int placeOf(Endpoint endpoint) {
         return places.get(endpoint);

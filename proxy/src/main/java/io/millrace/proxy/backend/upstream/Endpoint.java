@@ -170,6 +170,17 @@ public final class Endpoint {
                 : FallbackUdpLink.connect(worker, fallback, handler);
     }
 
+    /** Takes over a predecessor's UDP socket to the endpoint, as {@link Sockets#adoptUdpLink} does. */
+    public UdpLink adoptUdp(Worker worker, int descriptor, String egressName, UdpLinkHandler handler) {
+        EndpointLinks via = links;
+        if (via != null && !egressName.isEmpty()) {
+            return LinkedUdpSocket.adopt(worker, via, egressName, descriptor, handler);
+        }
+        return fallback == null
+                ? Sockets.adoptUdpLink(worker, descriptor, handler)
+                : FallbackUdpLink.adopt(worker, fallback, descriptor, handler);
+    }
+
     /** Host and port as in a Host field. */
     public byte[] addressText() {
         return addressText;

@@ -87,7 +87,7 @@ final class Predecessor {
         try {
             stage = "while it started";
             run(UpgradePart::offer, UpgradeProtocol.OFFERED);
-            successor.await(UpgradeProtocol.STARTED);
+            successor.await(UpgradeProtocol.STARTED, parts);
             stage = "while it copied the state";
             run(UpgradePart::copy, UpgradeProtocol.COPIED);
             successor.await(UpgradeProtocol.COPIED);

@@ -75,6 +75,9 @@ final class Successor {
 
     /** Takes the state, and starts to serve. If it throws, this process has taken no client. */
     void takeOver(List<UpgradePart> parts) throws IOException {
+        for (UpgradePart part : parts) {
+            part.reply(channel);
+        }
         channel.send(TransferMessage.of(UpgradeProtocol.STARTED));
         receiveUntil(UpgradeProtocol.COPIED, parts);
         channel.send(TransferMessage.of(UpgradeProtocol.COPIED));

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.net.transfer.UpgradePart;
 import java.util.List;
 import java.time.Duration;
 import io.millrace.proxy.net.transfer.TransferMessage;
@@ -96,12 +97,29 @@ final class SuccessorProcess implements TransferSink {
 
     /** Waits for the successor to report a step, or its failure. */
     TransferMessage await(String step) throws IOException, UpgradeFailure {
+        return await(step, List.of());
+    }
+
+    /** The same, but gives {@code parts} the replies that come first. */
+    TransferMessage await(String step, List<UpgradePart> parts) throws IOException, UpgradeFailure {
         TransferMessage message = channel().receive();
+        while (isTaken(message, parts)) {
+            message = channel().receive();
+        }
         if (message.kind().equals(UpgradeProtocol.RESULT)) {
             Result result = Result.of(message);
             throw new UpgradeFailure(result.exitCode(), "the successor cannot start:\n" + result.text());
         }
         return UpgradeProtocol.expect(step, message);
+    }
+
+    private static boolean isTaken(TransferMessage message, List<UpgradePart> parts) throws IOException {
+        for (UpgradePart part : parts) {
+            if (part.receive(message)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private TransferChannel channel() throws IOException {

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.gtm;
 
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.server.DnsServer;
 import io.millrace.gtm.server.DnsSettings;
@@ -38,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * the configuration has no {@code gtm} section.
  */
 @NullMarked
-public final class NodeGtm implements FeaturePart {
+public final class NodeGtm implements FeaturePart, UpgradePart {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeGtm.class);
 
@@ -119,7 +121,8 @@ public final class NodeGtm implements FeaturePart {
         try {
             TrafficManager.Prepared traffic = manager.prepare(config.traffic());
             Zones zones = Zones.of(config.server().domains(), traffic.resolvers());
-            DnsServer.Prepared dns = server.prepare(settings(config, next.virtualAddresses()), zones);
+            DnsServer.Prepared dns = server.prepare(
+                    settings(config, next.virtualAddresses()), zones, new DnsUpgrade(node.inheritance()));
             ActiveGtm prepared = new ActiveGtm(config, zones, manager, server);
             return new Prepared<>(null, () -> commit(prepared, traffic, dns), () -> {
                 dns.abort();
@@ -162,6 +165,22 @@ public final class NodeGtm implements FeaturePart {
                 next.config().server().domains().size(),
                 next.config().traffic().pools().size(),
                 next.config().traffic().services().size());
+    }
+
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        ActiveGtm running = active;
+        if (running != null) {
+            DnsUpgrade.offer(running.server(), successor);
+        }
+    }
+
+    @Override
+    public void release(TransferSink successor) {
+        ActiveGtm running = active;
+        if (running != null) {
+            running.server().handOver();
+        }
     }
 
     /** Must run before the health thread ends. */

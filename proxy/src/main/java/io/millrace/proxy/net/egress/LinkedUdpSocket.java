@@ -1,5 +1,9 @@
 package io.millrace.proxy.net.egress;
 
+import java.util.Set;
+import io.millrace.proxy.net.socket.MovableUdpSocket;
+import java.net.InetSocketAddress;
+import io.millrace.proxy.net.socket.SocketBinding;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
@@ -50,6 +54,42 @@ public final class LinkedUdpSocket extends UdpLink {
         LinkedUdpSocket socket = new LinkedUdpSocket(worker, endpoint, handler);
         socket.current = socket.open();
         return socket;
+    }
+
+    /**
+     * As {@link Sockets#adoptUdpLink}, for a socket on the link {@code name}. If the endpoint has lost that link or the source
+     * address, the flow moves with its next datagram.
+     */
+    public static UdpLink adopt(
+            Worker worker, EndpointLinks endpoint, String name, int descriptor, UdpLinkHandler handler) {
+        Set<LinkPath> paths = endpoint.selection().published().keySet();
+        if (paths.isEmpty()) {
+            return Sockets.adoptUdpLink(worker, descriptor, handler);
+        }
+        LinkPath path = paths.iterator().next();
+        InetSocketAddress local = Sockets.localAddress(descriptor);
+        LinkPath.Source source = new LinkPath.Source(new SocketBinding(local.getAddress(), name, 0), null);
+        for (LinkPath each : paths) {
+            if (each.link().name().equals(name)) {
+                path = each;
+                source = each.sourceOf(local);
+            }
+        }
+        LinkedUdpSocket socket = new LinkedUdpSocket(worker, endpoint, handler);
+        Leg leg = socket.new Leg(new LinkLease(endpoint, path, source, worker, true));
+        leg.socket = Sockets.adoptUdpLink(worker, descriptor, leg);
+        socket.current = leg;
+        return socket;
+    }
+
+    @Override
+    public @Nullable MovableUdpSocket movableOrNull() {
+        return current == null || current.socket == null ? null : current.socket.movableOrNull();
+    }
+
+    @Override
+    public String egressName() {
+        return current == null ? "" : current.lease.path().link().name();
     }
 
     private Leg open() throws IOException {

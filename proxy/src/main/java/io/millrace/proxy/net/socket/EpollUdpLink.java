@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * one question and one answer costs a receive and a send, and a few small objects, where a channel costs more than all system
  * calls of the flow.
  */
-final class EpollUdpLink extends UdpLink implements RawHandle {
+final class EpollUdpLink extends UdpLink implements RawHandle, MovableUdpSocket {
 
     /*
      * Level triggered: the kernel repeats what was left. So one receive is enough for an answer that comes alone, and the failing
@@ -45,6 +45,9 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
     private long lastSendNanos;
     private long lastReceiveNanos;
     private boolean open = true;
+    private boolean shared;
+    private boolean pinned;
+    private boolean paused;
 
     private EpollUdpLink(EpollShare share, SocketDescriptor descriptor, UdpLinkHandler handler) {
         this.share = share;
@@ -66,12 +69,65 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
                 binding.apply(link.descriptor.calls());
             }
             link.descriptor.calls().connect(peer);
-            link.registration = share.register(link);
-            link.registration.submit(INPUT);
+            link.resume();
             return link;
         } catch (IOException | RuntimeException e) {
             link.close();
             throw e instanceof IOException io ? io : new IOException(e);
+        }
+    }
+
+    /** As {@link Sockets#adoptUdpLink}. */
+    static EpollUdpLink adopt(EpollShare share, int number, UdpLinkHandler handler) {
+        EpollUdpLink link = new EpollUdpLink(share, SocketDescriptor.adopted(number), handler);
+        link.shared = true;
+        return link;
+    }
+
+    InetSocketAddress peer() {
+        return descriptor.calls().remoteAddress();
+    }
+
+    @Override
+    public MovableUdpSocket movableOrNull() {
+        return this;
+    }
+
+    @Override
+    public int descriptor() {
+        return descriptor.intValue();
+    }
+
+    @Override
+    public void pin() {
+        shared = true;
+        pinned = true;
+    }
+
+    @Override
+    public void unpin() {
+        pinned = false;
+        if (!open) {
+            closeDescriptor();
+        }
+    }
+
+    @Override
+    public boolean shared() {
+        return shared;
+    }
+
+    @Override
+    public void pause() {
+        paused = true;
+    }
+
+    @Override
+    public void resume() throws IOException {
+        paused = false;
+        if (open && registration == null) {
+            registration = share.register(this);
+            registration.submit(INPUT);
         }
     }
 
@@ -88,6 +144,10 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
 
     @Override
     public void handle(IoRegistration ignored, IoEvent event) {
+        if (paused) {
+            deregister();
+            return;
+        }
         long round = share.rounds.current();
         int most = round - lastRound <= 1 ? MOST_OF_A_BURST : 1;
         lastRound = round;
@@ -163,7 +223,7 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
 
     /** Clients share a socket, so the datagrams that one of them sent in a round count as one event here. */
     private void countClientEvent() {
-        if (share.worker.batchesEvents() && lastSendRound != share.rounds.current()) {
+        if (share.worker.batchesEvents() && registration != null && lastSendRound != share.rounds.current()) {
             lastSendRound = share.rounds.current();
             lastSendNanos = share.rounds.countEvent(lastSendNanos);
         }
@@ -189,13 +249,28 @@ final class EpollUdpLink extends UdpLink implements RawHandle {
             return;
         }
         open = false;
+        if (shared) {
+            // Epoll would keep reporting the closed number. Otherwise the close saves this system call.
+            deregister();
+        }
+        if (!pinned) {
+            closeDescriptor();
+        }
+        deregister();
+    }
+
+    private void closeDescriptor() {
         try {
             descriptor.close();
         } catch (IOException ignored) {
             // The descriptor is gone whatever close reports.
         }
+    }
+
+    private void deregister() {
         if (registration != null) {
             registration.cancel();
+            registration = null;
         }
     }
 }

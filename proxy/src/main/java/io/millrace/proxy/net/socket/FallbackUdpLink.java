@@ -61,6 +61,21 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
         return link;
     }
 
+    /** As {@link Sockets#adoptUdpLink}. */
+    public static UdpLink adopt(Worker worker, Peer peer, int descriptor, UdpLinkHandler handler) {
+        FallbackUdpLink link = new FallbackUdpLink(worker, peer, handler);
+        EpollUdpLink socket = EpollUdpLink.adopt(EpollShare.of(worker), descriptor, link);
+        link.link = socket;
+        link.atFallback = peer.fallback.equals(socket.peer());
+        link.used = true;
+        return link;
+    }
+
+    @Override
+    public @Nullable MovableUdpSocket movableOrNull() {
+        return link == null ? null : link.movableOrNull();
+    }
+
     private void open(boolean toFallback) throws IOException {
         atFallback = toFallback;
         try {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.socket;
 
+import io.netty.channel.epoll.LinuxSocket;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import java.io.IOException;
@@ -114,6 +115,16 @@ public final class Sockets {
         return worker.transport() == Transport.EPOLL
                 ? EpollUdpLink.connect(EpollShare.of(worker), peer, binding, handler)
                 : ChannelUdpLink.connect(worker, peer, binding, handler);
+    }
+
+    /** Takes over the socket of a predecessor's link. It receives after {@link MovableUdpSocket#resume}. Threading: the worker. */
+    public static UdpLink adoptUdpLink(Worker worker, int descriptor, UdpLinkHandler handler) {
+        return EpollUdpLink.adopt(EpollShare.of(worker), descriptor, handler);
+    }
+
+    /** The address that a predecessor's socket is bound to. */
+    public static InetSocketAddress localAddress(int descriptor) {
+        return LinuxSocket.newSocket(descriptor).localAddress();
     }
 
     /** The memory of one link of {@code worker}. Netty's io_uring channel has hundreds of message headers and a receive buffer. */

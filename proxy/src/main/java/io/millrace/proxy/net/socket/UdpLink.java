@@ -19,6 +19,16 @@ public abstract class UdpLink {
      */
     public abstract boolean send(ByteBuf payload);
 
+    /** The socket that it sends through now; null if the transport cannot pass it to another process. */
+    public MovableUdpSocket movableOrNull() {
+        return null;
+    }
+
+    /** The name of the egress link that it uses; empty for none. */
+    public String egressName() {
+        return "";
+    }
+
     /** Closes it; its handler hears nothing any more. No effect when it is closed. */
     public abstract void close();
 }

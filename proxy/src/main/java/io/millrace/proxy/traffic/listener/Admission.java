@@ -66,6 +66,11 @@ public final class Admission {
         return true;
     }
 
+    void enterFlow() {
+        flows.incrementAndGet();
+        enter();
+    }
+
     void leaveFlow() {
         flows.decrementAndGet();
         leave();

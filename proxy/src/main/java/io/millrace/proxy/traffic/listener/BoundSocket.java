@@ -231,6 +231,11 @@ public final class BoundSocket {
         return key;
     }
 
+    /** In the order of the offer; empty for TCP. */
+    synchronized List<DatagramDoor> datagramDoors() {
+        return datagrams() ? doors.stream().map(DatagramDoor.class::cast).toList() : List.of();
+    }
+
     /** Sends the sockets of all workers to a successor. */
     public synchronized void offer(TransferSink successor) throws IOException {
         offered = true;

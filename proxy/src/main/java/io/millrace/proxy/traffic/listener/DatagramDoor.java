@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.traffic.l4.udp.PortFlows;
 import java.util.List;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
@@ -60,6 +61,13 @@ final class DatagramDoor implements Door, UdpPortHandler {
     @Override
     public void start() {
         port.start();
+    }
+
+    /** The flows of its present listener. */
+    PortFlows flows() {
+        UdpSide side = owner.owner().udp();
+        served.add(side);
+        return new PortFlows(side.relay(worker), worker, port);
     }
 
     @Override

@@ -54,6 +54,11 @@ final class UdpSide implements FlowSeats {
     }
 
     @Override
+    public void take() {
+        process.enterFlow();
+    }
+
+    @Override
     public void giveBack() {
         process.leaveFlow();
     }

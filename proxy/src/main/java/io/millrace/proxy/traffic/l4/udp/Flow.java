@@ -87,6 +87,14 @@ public abstract class Flow {
         heardNanos = nowNanos;
     }
 
+    final void restore(MovedFlow.FlowProgress progress) {
+        begunNanos = progress.begunNanos();
+        heardNanos = progress.heardNanos();
+        clientDatagrams = progress.clientDatagrams();
+        answers = progress.answers();
+        confirmed = progress.confirmed();
+    }
+
     final void heard(long nowNanos) {
         heardNanos = nowNanos;
     }

@@ -6,5 +6,8 @@ public interface FlowSeats {
     /** Takes one, unless there is none. */
     boolean tryTake();
 
+    /** Takes one even above the limit, for a flow of a predecessor. */
+    void take();
+
     void giveBack();
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.l4.udp;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,28 @@ public final class FlowTable<F extends Flow> {
         flow.begun(nowNanos);
         unconfirmed.add(flow);
         events.onFlowOpened(flow);
+    }
+
+    /** Adds a flow of another process with its history, even above the limits. Add the idlest first. */
+    void restore(F flow) {
+        flows.put(flow.key(), flow);
+        counts.add(flow.key().source());
+        (flow.confirmed() ? confirmed : unconfirmed).add(flow);
+        events.onFlowOpened(flow);
+    }
+
+    /** The flows that are {@code meant}: the unconfirmed ones and then the confirmed ones, each with the idlest first. */
+    @SuppressWarnings("unchecked") // The queues hold only flows of this table.
+    List<F> inOrder(Predicate<? super F> meant) {
+        List<F> found = new ArrayList<>();
+        for (FlowQueue queue : List.of(unconfirmed, confirmed)) {
+            for (Flow flow = queue.idlestOrNull(); flow != null; flow = flow.newer) {
+                if (meant.test((F) flow)) {
+                    found.add((F) flow);
+                }
+            }
+        }
+        return found;
     }
 
     /** A datagram of the client has come. */

@@ -1,5 +1,8 @@
 package io.millrace.proxy.traffic.l4.udp;
 
+import io.millrace.proxy.backend.pool.AffinityOutcome;
+import io.millrace.proxy.net.socket.MovableUdpSocket;
+import java.io.IOException;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.Pool;
@@ -33,10 +36,10 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     private final InetSocketAddress client;
     private final InetSocketAddress local;
     private final Endpoint endpoint;
-    private final FlowSession session;
     private final UdpSettings settings;
     private final Passage passage = new Passage();
     private final int goneBefore;
+    private FlowSession session;
     private UdpLink link;
     private Object routing;
     private boolean answered;
@@ -46,6 +49,12 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
 
     /** Whether its turn is over. It then still relays responses, but is no load that balancing should avoid. */
     private boolean betweenTurns;
+
+    /** Whether it comes from a predecessor and has yet to look up its session, which may arrive after it. */
+    private boolean seeksSession;
+
+    /** What the predecessor knew of its session. */
+    private AffinityOutcome inheritedAffinity;
 
     private long bytesTo;
     private long bytesFrom;
@@ -107,13 +116,81 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         record.begin(Client.of(client, local), Spoken.UDP, course);
         record.datagrams(clientDatagrams(), answers());
         record.pool(settings.pool().name());
-        record.endpoint(endpoint, settings.pool().tierOf(endpoint));
-        record.affinity(session == null ? null : session.outcomeOrNull());
+        Pool pool = settings.pool();
+        record.endpoint(endpoint, pool.has(endpoint) ? pool.tierOf(endpoint) : 0);
+        record.affinity(affinityOrNull());
         record.end(reason.ending(), reason.failureOrNull());
         if (confirmed()) {
             log.write(worker, record);
         } else {
             log.writeSparingly(worker, record);
+        }
+    }
+
+    private AffinityOutcome affinityOrNull() {
+        return session == null || inheritedAffinity != null ? inheritedAffinity : session.outcomeOrNull();
+    }
+
+    /** Needs epoll. */
+    MovableUdpSocket socket() {
+        return link.movableOrNull();
+    }
+
+    MovedFlow describe() {
+        return new MovedFlow(
+                socket().descriptor(),
+                client,
+                local,
+                MovedFlow.FlowTarget.of(endpoint),
+                link.egressName(),
+                key().withoutEndpoint() != key(),
+                turnLeft,
+                betweenTurns,
+                answered,
+                affinityOrNull(),
+                new MovedFlow.FlowProgress(
+                        begunNanos(),
+                        heardNanos(),
+                        clientDatagrams(),
+                        answers(),
+                        confirmed(),
+                        reportedTo + bytesTo,
+                        reportedFrom + bytesFrom));
+    }
+
+    /** Instead of {@link #begin} and {@link #link}: goes on where a predecessor's flow has paused. */
+    void adopt(MovedFlow moved, int descriptor) {
+        link = endpoint.adoptUdp(worker, descriptor, moved.egress(), this);
+        restore(moved.progress());
+        reportedTo = moved.progress().bytesTo();
+        reportedFrom = moved.progress().bytesFrom();
+        turnLeft = moved.turnLeft();
+        betweenTurns = moved.betweenTurns();
+        answered = moved.answered();
+        inheritedAffinity = moved.affinity();
+        seeksSession = !moved.perEndpoint();
+        // The next datagram asks the pool whether it keeps the endpoint.
+        routing = null;
+        if (!betweenTurns && answered) {
+            passage.resume(endpoint.traffic(), worker.index(), worker.nowNanos());
+        } else if (!betweenTurns) {
+            begin(worker.nowNanos());
+        }
+    }
+
+    /** Receives responses after a pause, unless it has ended. */
+    void resume() {
+        if (queue == null) {
+            return;
+        }
+        try {
+            if (seeksSession && !endpoint.retired()) {
+                session = FlowSession.beginOrNull(settings.pool(), worker, key(), worker.nowNanos());
+            }
+            seeksSession = false;
+            socket().resume();
+        } catch (IOException | RuntimeException e) {
+            onFailed(e);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.millrace.proxy.traffic.l4.udp;
 
+import java.util.Set;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.util.HashSet;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
@@ -61,6 +64,9 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     /** With {@code requests}: the flow of each client's last pick. Holds only flows that are in the table. */
     private final Map<FlowKey, UdpFlow> lastPicked = new HashMap<>();
+
+    /** In an upgrade; see {@link PortFlows}. */
+    private final Set<UdpPort> paused = new HashSet<>();
 
     private final long seed;
     private final LogBudget openingLog = new LogBudget();
@@ -356,8 +362,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             flow.onIdle();
         }
         flow.release();
-        flow.log(reason);
-        counters.ended().get(reason).increment();
+        if (!isPaused(flow.port())) {
+            flow.log(reason);
+            counters.ended().get(reason).increment();
+        }
         seats.giveBack();
     }
 
@@ -393,6 +401,49 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         table.endAll(FlowEnd.STOPPED, flow -> flow.port() == port);
     }
 
+    Pool pool() {
+        return settings.get().pool();
+    }
+
+    List<UdpFlow> flowsOf(UdpPort port) {
+        return table.inOrder(flow -> flow.port() == port);
+    }
+
+    void pause(UdpPort port, boolean wanted) {
+        if (wanted) {
+            paused.add(port);
+        } else {
+            paused.remove(port);
+        }
+    }
+
+    boolean isPaused(UdpPort port) {
+        return !paused.isEmpty() && paused.contains(port);
+    }
+
+    /** Takes over a predecessor's flow. Limits that have become lower end none, as in a reload. */
+    void adopt(UdpPort port, MovedFlow moved, Endpoint endpoint, int descriptor) {
+        FlowKey clientKey = new FlowKey(moved.client(), moved.local(), seed);
+        FlowKey key = moved.perEndpoint() ? new FlowKey(clientKey, endpoint) : clientKey;
+        // The kernel may have sent a client to another worker when an address got its own sockets.
+        UdpFlow twin = table.findOrNull(key);
+        if (twin != null && twin.heardNanos() - moved.progress().heardNanos() > 0) {
+            TransferMessage.close(descriptor);
+            return;
+        } else if (twin != null) {
+            table.end(twin, FlowEnd.IDLE);
+        }
+        UdpFlow flow =
+                new UdpFlow(key, this, worker, port, moved.client(), moved.local(), endpoint, null, settings.get());
+        flow.adopt(moved, descriptor);
+        seats.take();
+        table.restore(flow);
+        if (flow.hasTurn()) {
+            lastPicked.put(clientKey, flow);
+        }
+        lookLater();
+    }
+
     private void lookLater() {
         if (!lookSet && table.size() > 0) {
             lookSet = true;
@@ -412,6 +463,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     private void look() {
         lookSet = false;
+        if (!paused.isEmpty() && table.size() > 0) {
+            lookLater();
+            return;
+        }
         endFlowsToDownEndpoints();
         if (table.expire(worker.coarseNanos(), settings.get().silenceNanos(), MOST_EXPIRED_AT_ONCE)) {
             lookSet = true;

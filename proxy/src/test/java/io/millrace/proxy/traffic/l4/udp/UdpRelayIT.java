@@ -87,6 +87,11 @@ class UdpRelayIT {
         }
 
         @Override
+        public void take() {
+            taken.incrementAndGet();
+        }
+
+        @Override
         public void giveBack() {
             taken.decrementAndGet();
             left++;

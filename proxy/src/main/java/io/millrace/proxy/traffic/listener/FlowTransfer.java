@@ -1,0 +1,172 @@
+package io.millrace.proxy.traffic.listener;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.util.ArrayList;
+import io.millrace.proxy.net.transfer.Inheritance;
+import java.io.IOException;
+import io.millrace.proxy.net.transfer.TransferSink;
+import java.util.List;
+import io.millrace.proxy.net.socket.MovableUdpSocket;
+import java.util.Map;
+import io.millrace.proxy.traffic.l4.udp.MovedFlow;
+import java.util.HashMap;
+import io.netty.util.concurrent.Future;
+import java.io.DataInput;
+
+/**
+ * Moves the flows of UDP listeners to a successor. Their backend sockets are copied while the old process still serves, so
+ * the pause carries only the flows' state and the sockets that are newer. A flow goes to the worker that has taken over the
+ * listening socket on which its client's datagrams arrive.
+ *
+ * <p>Threading: one thread at a time, no worker.
+ */
+@NullMarked
+public final class FlowTransfer {
+
+    /** A message with the old process's number for each descriptor. A number that comes again has been reused. */
+    private static final String SOCKETS = "udp-flow-sockets";
+
+    /** The key of a bound address, the index of its door, and flows. */
+    private static final String FLOWS = "udp-flows";
+
+    /** Small enough that the successor's workers take over one message while the next is on its way. */
+    private static final int PER_MESSAGE = 512;
+
+    private final Workers workers;
+    private final Supplier<List<BoundSocket>> sockets;
+
+    /** In a successor: the descriptors that no flow has claimed yet, by the old process's number. */
+    private final Map<Integer, Integer> unclaimed = new HashMap<>();
+
+    public FlowTransfer(Workers workers, Supplier<List<BoundSocket>> sockets, Inheritance inheritance) {
+        this.workers = workers;
+        this.sockets = sockets;
+        if (inheritance.waiting()) {
+            inheritance.onceServing(this::resume);
+            inheritance.onceReleased(this::close);
+        }
+    }
+
+    public void copy(List<BoundSocket> moving, TransferSink successor) throws IOException {
+        for (BoundSocket socket : moving) {
+            for (DatagramDoor door : socket.datagramDoors()) {
+                sendSockets(door, true, successor);
+            }
+        }
+    }
+
+    private static void sendSockets(DatagramDoor door, boolean alsoShared, TransferSink successor) throws IOException {
+        List<MovableUdpSocket> pinned = await(door.worker().loop().submit(() -> door.flows().pin(alsoShared)));
+        try {
+            for (List<MovableUdpSocket> some : batches(pinned)) {
+                List<Integer> numbers = some.stream().map(MovableUdpSocket::descriptor).toList();
+                successor.send(TransferMessage.of(SOCKETS, numbers, out -> {
+                    for (int number : numbers) {
+                        out.writeInt(number);
+                    }
+                }));
+            }
+        } finally {
+            door.worker().execute(() -> pinned.forEach(MovableUdpSocket::unpin));
+        }
+    }
+
+    /** Call it once the listening sockets have paused. */
+    public void pause(List<BoundSocket> moving, TransferSink successor) throws IOException {
+        for (BoundSocket socket : moving) {
+            List<DatagramDoor> doors = socket.datagramDoors();
+            List<Future<List<MovedFlow>>> paused = doors.stream()
+                    .map(door -> door.worker().loop().submit(() -> door.flows().pause()))
+                    .toList();
+            for (int index = 0; index < doors.size(); index++) {
+                sendSockets(doors.get(index), false, successor);
+                for (List<MovedFlow> some : batches(await(paused.get(index)))) {
+                    successor.send(flowsMessage(socket.key(), index, some));
+                }
+            }
+        }
+    }
+
+    private static TransferMessage flowsMessage(String key, int door, List<MovedFlow> flows) {
+        return TransferMessage.of(FLOWS, out -> {
+            out.writeUTF(key);
+            out.writeInt(door);
+            out.writeInt(flows.size());
+            for (MovedFlow flow : flows) {
+                flow.write(out);
+            }
+        });
+    }
+
+    /** Lets the paused flows go on: in the old process after a failure, and in the successor when it serves. */
+    public void resume() {
+        for (BoundSocket socket : sockets.get()) {
+            socket.datagramDoors().forEach(door -> door.worker().execute(() -> door.flows().resume()));
+        }
+    }
+
+    /** As {@link UpgradePart#receive}. */
+    public boolean receive(TransferMessage message) throws IOException {
+        switch (message.kind()) {
+            case SOCKETS -> receiveSockets(message);
+            case FLOWS -> receiveFlows(message.body());
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void receiveSockets(TransferMessage message) throws IOException {
+        DataInput body = message.body();
+        for (int descriptor : message.takeDescriptors()) {
+            Integer stale = unclaimed.put(body.readInt(), descriptor);
+            if (stale != null) {
+                TransferMessage.close(stale);
+            }
+        }
+    }
+
+    private void receiveFlows(DataInput body) throws IOException {
+        String key = body.readUTF();
+        int index = body.readInt();
+        DatagramDoor door = sockets.get().stream()
+                .filter(socket -> socket.key().equals(key))
+                .flatMap(socket -> socket.datagramDoors().stream().skip(index))
+                .findFirst()
+                .orElseThrow(() -> new IOException("no such listening socket: " + key));
+        List<MovedFlow> flows = new ArrayList<>();
+        List<Integer> descriptors = new ArrayList<>();
+        for (int left = body.readInt(); left > 0; left--) {
+            MovedFlow flow = MovedFlow.read(body);
+            Integer descriptor = unclaimed.remove(flow.socket());
+            if (descriptor != null) {
+                flows.add(flow);
+                descriptors.add(descriptor);
+            }
+        }
+        // The worker runs this before it reads the first datagram.
+        door.worker().execute(() -> door.flows().adopt(flows, descriptors, workers.count()));
+    }
+
+    /** Closes the sockets of flows that ended between the copy and the pause. */
+    public void close() {
+        unclaimed.values().forEach(TransferMessage::close);
+        unclaimed.clear();
+    }
+
+    private static <T> T await(Future<T> task) {
+        return task.syncUninterruptibly().getNow();
+    }
+
+    private static <T> List<List<T>> batches(List<T> all) {
+        List<List<T>> batches = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += PER_MESSAGE) {
+            batches.add(all.subList(from, Math.min(all.size(), from + PER_MESSAGE)));
+        }
+        return batches;
+    }
+}
