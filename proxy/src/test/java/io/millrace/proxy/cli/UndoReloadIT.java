@@ -167,6 +167,25 @@ class UndoReloadIT {
     }
 
     @Test
+    void aBackendThatNeverRespondsIsRevertedWhenItsClientsGiveUp() throws Exception {
+        broken.script(BackendScript.silent());
+        node = AdminNode.start(directory, text);
+        node.edit(text.replace(one.address(), broken.address()));
+        node.change("/reload", "{\"guard\": \"10m\"}");
+
+        for (int i = 0; i < 10; i++) {
+            long before = broken.receivedBytes();
+            try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
+                client.send("GET /img HTTP/1.1\r\nHost: a\r\n\r\n");
+                Await.until("the backend has the request", () -> broken.receivedBytes() > before);
+                client.reset();
+            }
+        }
+
+        awaitValue(node, "/reload/status", "/guard/state", "reverted");
+    }
+
+    @Test
     void failuresThatWereThereBeforeDoNotRevert() throws Exception {
         node = AdminNode.start(directory, text);
         Runnable lost = () -> IntStream.range(0, 20).forEach(user -> get(node, "/nowhere", user));

@@ -52,7 +52,7 @@ final class ExchangeRecorder {
 
     /** False once the request has failed: the text of an error does not count as bytes sent. */
     private boolean countsBytes;
-    /** Whether the request has failed in a way that is not the client's doing, whatever its status. */
+    /** Whether the request counts among {@link HttpCounters#errors}, whatever its status. */
     private boolean unserved;
 
     ExchangeRecorder(HttpWorker http, HttpCounters counters) {
@@ -209,7 +209,12 @@ final class ExchangeRecorder {
     void failed(Failure why, Ending.Phase phase, boolean statusSent) {
         countsBytes = false;
         failure = why.word();
-        unserved |= why.side() != Side.DOWNSTREAM || why == Failure.NO_ROUTE || why == Failure.MISDIRECTED;
+        unserved |= switch (why) {
+            case NO_ROUTE, MISDIRECTED -> true;
+            // Clients of a backend that never responds give up before any timeout of ours.
+            case CLIENT_GONE, CALL_DEADLINE -> !statusSent;
+            default -> why.side() != Side.DOWNSTREAM;
+        };
         endedBy(why.by(), phase);
         requireNonNull(counters.failures().get(why)).increment();
         if (pool != null) {

@@ -41,7 +41,7 @@ public final class HttpCounters {
         return ended;
     }
 
-    /** Those of them that had a 5xx status, had no route, or were cut off by the backend. */
+    /** Those of them that had a 5xx status, no route or a response that the backend cut off, or whose client gave up waiting. */
     public LongAdder errors() {
         return errors;
     }

@@ -50,12 +50,12 @@ class ReloadConsoleIT {
                 browser.open("http://127.0.0.1:" + node.admin().address().getPort() + "/");
                 awaitText(".reload", "matches the file");
 
-                node.edit(text.replace("{ pool: app }", "{ match: { path: /a, headers: { x: <b> } }, pool: app }")
+                node.edit(text.replace("{ pool: app }", "{ match: { path-regex: <b> }, pool: app }")
                         .replace(backend.address(), "127.0.0.1:" + ReservedPort.next()));
                 awaitText("#findings", "differs from the file");
                 click(".reload", "Preview");
                 awaitText("dialog[open]", "listener web: pool: app");
-                awaitText("dialog[open]", "{x: <b>}");
+                awaitText("dialog[open]", "{path-regex: <b>}");
                 awaitText("dialog[open]", "L4 refused");
                 browser.photograph(PICTURES.resolve("reload-preview.png"));
                 click("dialog[open]", "Close");
