@@ -463,6 +463,9 @@ public final class Node {
 
     /** The cluster closes after the workers, so that the peers receive the sessions of the last connections. */
     private void closeParts() {
+        if (cluster != null) {
+            cluster.stopWatchingLinks();
+        }
         features.close();
         listeners.close();
         retire(snapshot.pools().endpoints());

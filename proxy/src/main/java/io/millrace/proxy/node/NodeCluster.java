@@ -195,6 +195,11 @@ public final class NodeCluster implements AutoCloseable {
         replication.watchLinks(linkWatchers);
     }
 
+    /** Returns when no watcher runs any more. */
+    synchronized void stopWatchingLinks() {
+        replication.watchLinks(links -> {});
+    }
+
     /** This node's name in the cluster. */
     String self() {
         return replication.self().name();
