@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.net.loop.Worker;
 import java.util.stream.Stream;
 import io.millrace.proxy.node.Versions;
@@ -266,9 +267,16 @@ public final class Upgrades implements AutoCloseable {
         }
     }
 
-    /** The successor reads the file, and cannot finish what a reload has begun. */
+    /** The successor runs the file on disk, and could not revert it. */
     static void requireSettled(Reloads reloads) throws UpgradeFailure {
-        //RELOADS
+        if (reloads.guarding()) {
+            throw new UpgradeFailure("a guarded reload is under way; try again when it has ended");
+        }
+        ReloadStatus status = reloads.status();
+        if (status.undone() != null && status.fileDiffers()) {
+            throw new UpgradeFailure("the last reload was undone, and the successor would run the file again;"
+                    + " restore the file, or correct and reload it first");
+        }
     }
 
     private synchronized void closeSocket() {

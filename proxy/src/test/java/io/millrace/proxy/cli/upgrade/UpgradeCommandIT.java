@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import io.millrace.proxy.cli.Commands;
 import java.net.InetAddress;
 import java.util.Map;
 import io.millrace.proxy.testing.NotifySocket;
@@ -90,7 +91,9 @@ final class UpgradeCommandIT {
     }
 
     private Process start(Map<String, String> more, String... wrapper) throws IOException {
-        List<String> command = new ArrayList<>(List.of(wrapper));
+        // Whoever runs the tests may have these signals ignored.
+        List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP,TERM"));
+        command.addAll(List.of(wrapper));
         command.addAll(java(Main.class));
         command.addAll(List.of("run", file.toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -222,6 +225,23 @@ final class UpgradeCommandIT {
             assertThat(slow.exchange("Host: a\r\n\r\n").text()).isEqualTo("hello");
         }
         assertThat(upgrade().exitCode()).as(this::log).isZero();
+    }
+
+    @Test
+    void refusesWhileAReloadMayBeRevertedAndAfterItWas() throws Exception {
+        String admin = "127.0.0.1:" + ReservedPort.next();
+        config += "admin: { bind: \"" + admin + "\" }\n";
+        Files.writeString(file, config);
+        Process node = start(Map.of());
+        Files.writeString(file, config + "reload: { guard: { window: 10m } }");
+        new ProcessBuilder("kill", "-HUP", String.valueOf(node.pid())).start().waitFor();
+        Await.until(BOUND, this::log, () -> log().contains("watching failures"));
+        assertFailed(upgrade(), 1, "a guarded reload is under way");
+
+        PrintWriter quiet = new PrintWriter(new StringWriter());
+        assertThat(Commands.execute(quiet, quiet, "ctl", "rollback", "--address", admin)).isZero();
+
+        assertFailed(upgrade(), 1, "the last reload was undone");
     }
 
     @Test
