@@ -1,21 +1,21 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.util.List;
-import java.time.Duration;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.concurrent.TimeUnit;
 import io.millrace.proxy.control.Handover;
-import java.util.function.Consumer;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
-import io.millrace.proxy.net.loop.NanoClock;
-import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.Reloads;
 import java.io.IOException;
-import io.millrace.proxy.node.Node;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The old process's steps of one upgrade. Nothing is irreversible until the successor reports that it serves.
@@ -96,6 +96,7 @@ final class Predecessor {
             successor.within(MAX_PAUSE);
             long pausedNanos = NanoClock.now();
             run(UpgradePart::pause, UpgradeProtocol.PAUSED);
+            successor.limitBacklog();
             successor.await(UpgradeProtocol.SERVING);
             commit();
             node.markHandedOver();

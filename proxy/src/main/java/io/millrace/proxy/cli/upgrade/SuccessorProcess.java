@@ -1,26 +1,26 @@
 package io.millrace.proxy.cli.upgrade;
 
-import io.millrace.proxy.net.transfer.UpgradePart;
-import java.util.List;
-import java.time.Duration;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import java.util.stream.Stream;
-import io.millrace.proxy.net.loop.NanoClock;
-import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The successor as the old process sees it: a child process and, once that has connected, a channel. */
 @NullMarked
@@ -93,6 +93,10 @@ final class SuccessorProcess implements TransferSink {
     @Override
     public void send(TransferMessage message) throws IOException {
         channel().send(message);
+    }
+
+    void limitBacklog() throws IOException {
+        channel().limitBacklog();
     }
 
     /** Waits for the successor to report a step, or its failure. */

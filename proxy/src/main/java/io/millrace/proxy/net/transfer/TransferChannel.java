@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.transfer;
 
+import java.net.StandardSocketOptions;
 import java.util.List;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ public final class TransferChannel implements TransferSink, Closeable {
 
     private static final int MAX_KIND_BYTES = 1024;
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
+    private static final int BACKLOG_BYTES = 16 * 1024;
     private static final int SOL_SOCKET = 1;
     private static final int SO_PEERCRED = 17;
 
@@ -85,6 +87,11 @@ public final class TransferChannel implements TransferSink, Closeable {
     /** Sets how long one message may take to be sent or to arrive; five seconds at first. */
     public void timeout(Duration timeout) {
         timeoutNanos = timeout.toNanos();
+    }
+
+    /** Makes {@link #send} wait once some forty descriptors are on their way, since a moving connection stalls until it is read. */
+    public void limitBacklog() throws IOException {
+        channel.setOption(StandardSocketOptions.SO_SNDBUF, BACKLOG_BYTES);
     }
 
     @Override
