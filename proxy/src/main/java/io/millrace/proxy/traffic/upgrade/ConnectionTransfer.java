@@ -1,5 +1,9 @@
 package io.millrace.proxy.traffic.upgrade;
 
+import io.millrace.proxy.backend.pool.StickySession;
+import io.millrace.proxy.traffic.accesslog.LoggedRequest;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.traffic.l4.Relay;
 import java.util.Deque;
 import java.util.function.Consumer;
 import java.util.ArrayDeque;
@@ -41,6 +45,33 @@ public final class ConnectionTransfer implements UpgradePart {
     public ConnectionTransfer(Workers workers, Consumer<List<DetachedConnection>> adopter) {
         this.workers = workers;
         this.adopter = adopter;
+    }
+
+    /** Sends an empty batch, so that both processes load their classes before a connection waits for that. */
+    @Override
+    public void copy(TransferSink successor) throws IOException {
+        loadClasses();
+        successor.send(ConnectionCodec.encode(List.of(), NanoClock.now()));
+    }
+
+    private static void loadClasses() {
+        List<Class<?>> hosts = List.of(
+                DetachedConnection.class,
+                DetachedSocket.class,
+                LoggedRequest.class,
+                MovedRelay.class,
+                ProxyHeader.class,
+                Relay.class,
+                StickySession.class);
+        try {
+            for (Class<?> host : hosts) {
+                for (Class<?> type : host.getNestMembers()) {
+                    Class.forName(type.getName());
+                }
+            }
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override
@@ -109,7 +140,11 @@ public final class ConnectionTransfer implements UpgradePart {
         if (!message.kind().equals(ConnectionCodec.KIND)) {
             return false;
         }
-        adopter.accept(ConnectionCodec.decode(message, NanoClock.now()));
+        List<DetachedConnection> batch = ConnectionCodec.decode(message, NanoClock.now());
+        if (batch.isEmpty()) {
+            loadClasses();
+        }
+        adopter.accept(batch);
         return true;
     }
 }
