@@ -1,5 +1,8 @@
 package io.millrace.proxy.control.admin;
 
+import java.nio.charset.StandardCharsets;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.function.Supplier;
 import java.time.Duration;
 import java.io.IOException;
@@ -118,6 +121,14 @@ public final class AdminServer implements AutoCloseable {
                 .register()
                 .syncUninterruptibly()
                 .channel();
+    }
+
+    /** Loads what the first request needs, which takes a cold JVM longer than a poller waits. */
+    public static void warmUp(Object report) {
+        EmbeddedChannel channel = new EmbeddedChannel(new SmallWrites(), new HttpServerCodec(), new Requests(MOST_BODY));
+        channel.writeInbound(Unpooled.copiedBuffer("GET / HTTP/1.1\r\nHost: a\r\n\r\n", StandardCharsets.US_ASCII));
+        channel.writeOutbound(AdminConnection.response((Answer.Whole) Answer.json(report), true));
+        channel.finishAndReleaseAll();
     }
 
     /** A successor starts. */

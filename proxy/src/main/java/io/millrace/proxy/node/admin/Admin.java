@@ -290,6 +290,14 @@ public final class Admin implements AutoCloseable, UpgradePart {
         }
     }
 
+    /** Has nothing to report, but this is the last moment before clients wait for the successor. */
+    @Override
+    public synchronized void reply(TransferSink predecessor) {
+        if (server != null) {
+            AdminServer.warmUp(service.reporter().ready());
+        }
+    }
+
     @Override
     public synchronized void pause(TransferSink successor) throws IOException {
         if (server != null && door.socket() != null) {
