@@ -76,7 +76,7 @@ final class AddressChecks implements Checker.Listener {
         Map<AddressId, AddressHealth> nextResults = new HashMap<>();
         nextUsers.forEach((check, ids) -> {
             // A running check keeps its verdict, which then also holds for addresses that join it.
-            AddressHealth known = firstResult(users.getOrDefault(check, ids));
+            AddressHealth known = firstResult(users.getOrDefault(check, ids), results);
             wanted.put(check, known.health());
             ids.forEach(id -> nextResults.put(id, known));
         });
@@ -89,7 +89,37 @@ final class AddressChecks implements Checker.Listener {
                 .anyMatch(id -> id.pool().equals(pool)));
     }
 
-    private AddressHealth firstResult(List<AddressId> ids) {
+    List<SavedTraffic.OfAddress> save() {
+        List<SavedTraffic.OfAddress> saved = new ArrayList<>();
+        results.forEach((id, result) ->
+                saved.add(new SavedTraffic.OfAddress(id.pool(), id.address(), result.health(), result.cause())));
+        return saved;
+    }
+
+    /** Takes over the verdicts that another process has on these addresses. */
+    void restore(List<SavedTraffic.OfAddress> saved) {
+        Map<AddressId, AddressHealth> verdicts = new HashMap<>();
+        saved.forEach(each -> verdicts.put(
+                new AddressId(each.pool(), each.address()), new AddressHealth(each.health(), each.cause())));
+        Map<Check, Health> wanted = new LinkedHashMap<>();
+        Map<Check, Health> replaced = new LinkedHashMap<>();
+        users.forEach((check, ids) -> {
+            AddressHealth known = firstResult(ids, verdicts);
+            if (known.health() == Health.UNKNOWN || known.health() == checker.health(check)) {
+                wanted.put(check, checker.health(check));
+            } else {
+                replaced.put(check, known.health());
+                ids.forEach(id -> results.put(id, known));
+            }
+        });
+        // Only a check that is new to the checker takes a verdict from outside.
+        checker.apply(wanted);
+        wanted.putAll(replaced);
+        checker.apply(wanted);
+        replaced.keySet().forEach(check -> checker.startAtOnce(check, 0));
+    }
+
+    private static AddressHealth firstResult(List<AddressId> ids, Map<AddressId, AddressHealth> results) {
         for (AddressId id : ids) {
             AddressHealth result = results.get(id);
             if (result != null && result.health() != Health.UNKNOWN) {

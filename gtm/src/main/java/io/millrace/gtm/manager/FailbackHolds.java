@@ -62,6 +62,30 @@ final class FailbackHolds {
         holds = next;
     }
 
+    List<SavedTraffic.OfPolicy> save() {
+        List<SavedTraffic.OfPolicy> saved = new ArrayList<>();
+        holds.forEach((id, hold) -> saved.add(new SavedTraffic.OfPolicy(
+                id.service(),
+                id.policy(),
+                hold.counting() ? hold.sinceNanos() : null,
+                hold.holdDown().toNanos())));
+        return saved;
+    }
+
+    /** Replaces all holds. */
+    void restore(List<SavedTraffic.OfPolicy> saved) {
+        Map<PolicyId, Hold> next = new HashMap<>();
+        for (SavedTraffic.OfPolicy each : saved) {
+            Long sinceNanos = each.sinceNanos();
+            next.put(
+                    new PolicyId(each.service(), each.policy()),
+                    sinceNanos == null
+                            ? Hold.WAITING
+                            : new Hold(true, sinceNanos, Duration.ofNanos(each.holdDownNanos())));
+        }
+        holds = next;
+    }
+
     void release(Collection<PolicyId> policies, String cause) {
         if (!policies.isEmpty()) {
             Map<PolicyId, Hold> next = new HashMap<>(holds);

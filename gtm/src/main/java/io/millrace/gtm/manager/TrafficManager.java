@@ -84,6 +84,11 @@ public final class TrafficManager implements AutoCloseable {
     private @Nullable ScheduledExecutorService watcher;
     private volatile boolean closed;
 
+    /** Waits for the first configuration. Belongs to the event loop, as does {@link #configured}. */
+    private @Nullable SavedTraffic inherited;
+
+    private boolean configured;
+
     /**
      * Creates a manager without pools or services.
      *
@@ -205,6 +210,8 @@ public final class TrafficManager implements AutoCloseable {
         onLoop(() -> {
             resolvingProber.retain(hostNames);
             checks.apply(config.pools());
+            configured = true;
+            restoreInherited();
             decider.activate(generation);
             return true;
         });
@@ -336,6 +343,37 @@ public final class TrafficManager implements AutoCloseable {
             decider.holds.add(remaining, status().table(), nanoClock.getAsLong());
             return true;
         });
+    }
+
+    /** The check results and failback holds of this moment; none after {@link #close}. */
+    public SavedTraffic save() {
+        SavedTraffic saved = new SavedTraffic(new ArrayList<>(), new ArrayList<>());
+        onLoop(() -> {
+            saved.addresses().addAll(checks.save());
+            saved.holds().addAll(decider.holds.save());
+            return true;
+        });
+        return saved;
+    }
+
+    /**
+     * Replaces the check results and failback holds with those of another manager. Before the first commit, they take
+     * effect with it, so that the first answers are already those of the other manager.
+     */
+    public void inherit(SavedTraffic saved) {
+        change(() -> {
+            inherited = saved;
+            restoreInherited();
+            return true;
+        });
+    }
+
+    private void restoreInherited() {
+        if (configured && inherited != null) {
+            checks.restore(inherited.addresses());
+            decider.holds.restore(inherited.holds());
+            inherited = null;
+        }
     }
 
     /** Shows whether policies get queries. */

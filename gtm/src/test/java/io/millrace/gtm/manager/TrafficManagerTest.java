@@ -74,12 +74,16 @@ final class TrafficManagerTest {
     @BeforeEach
     void start() throws IOException {
         channel.freezeTime();
+        createManager();
+        load(config(POOLS, List.of(), policy("", "a", "b")));
+    }
+
+    private void createManager() {
         // The embedded loop is not thread-safe, so the tests do the work of the file watcher.
         long neverMillis = TimeUnit.DAYS.toMillis(1);
         manager = new TrafficManager(
                 new Wire(channel.eventLoop(), null, null), this::probe, () -> nowNanos, this::now, 1, 100, neverMillis);
         manager.listen(events::addAll);
-        load(config(POOLS, List.of(), policy("", "a", "b")));
     }
 
     @AfterEach
@@ -164,6 +168,57 @@ final class TrafficManagerTest {
                 .containsExactly(Kind.ADDRESS_UP, Kind.POOL_AVAILABLE, Kind.FAILBACK);
         assertThat(events.get(2).causes()).contains("the hold-down has ended");
         assertThat(manager.status().holds()).isEmpty();
+    }
+
+    /** Replaces the manager with one that has inherited its state, and has run no probe. */
+    private void upgrade(TrafficConfig config) throws IOException {
+        SavedTraffic saved = manager.save();
+        manager.close();
+        createManager();
+        manager.inherit(saved);
+        manager.setDrill(null);
+        load(config);
+    }
+
+    @Test
+    void aSuccessorHasTheVerdictsAndEndsTheHoldDownAtItsOriginalTime() throws IOException {
+        TrafficConfig config = config(POOLS, List.of(), policy("", "a", "b"));
+        fail(A);
+        upgrade(config);
+        assertThat(answer()).isEqualTo(B);
+        assertThat(manager.status().failbackIn(ANYONE)).isNull();
+
+        fail();
+        pass(20);
+        Duration left = manager.status().failbackIn(ANYONE);
+        upgrade(config);
+        assertThat(answer()).isEqualTo(B);
+        assertThat(manager.status().failbackIn(ANYONE)).isEqualTo(left);
+        pass(10);
+        assertThat(answer()).isEqualTo(A);
+    }
+
+    @Test
+    void aSuccessorKeepsAManualHoldUntilItInheritsTheFailback() throws IOException {
+        fail();
+        SavedTraffic healthy = manager.save();
+        load(manual());
+        fail(A);
+        SavedTraffic failed = manager.save();
+        fail();
+        upgrade(manual());
+        pass(40);
+        assertThat(answer()).isEqualTo(B);
+
+        manager.inherit(healthy);
+        assertThat(answer()).isEqualTo(A);
+
+        manager.inherit(failed);
+        assertThat(manager.failBack(ALL_POLICIES, OPERATOR)).isFalse();
+        fail();
+        assertThat(manager.failBack(ALL_POLICIES, OPERATOR))
+                .as("the checks go on from the inherited verdict")
+                .isTrue();
     }
 
     @Test

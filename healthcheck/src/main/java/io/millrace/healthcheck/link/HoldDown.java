@@ -1,5 +1,7 @@
 package io.millrace.healthcheck.link;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,6 +24,22 @@ final class HoldDown {
     /** UP, DOWN or HOLD_DOWN. */
     LinkState state() {
         return state;
+    }
+
+    int factor() {
+        return factor;
+    }
+
+    @Nullable
+    Long recoveredNanos() {
+        return hasRecovered ? recoveredNanos : null;
+    }
+
+    void restore(SavedLinks.OfZone saved) {
+        state = saved.state();
+        factor = saved.factor();
+        hasRecovered = saved.recoveredNanos() != null;
+        recoveredNanos = Objects.requireNonNullElse(saved.recoveredNanos(), 0L);
     }
 
     void update(boolean failing, long holdDownNanos, long nowNanos) {

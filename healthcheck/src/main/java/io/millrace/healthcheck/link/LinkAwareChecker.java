@@ -34,6 +34,9 @@ public final class LinkAwareChecker {
         /** The checks that run for the sake of links alone. */
         List<Check> linkChecks();
 
+        /** What an earlier process knew of the same target over the same link; null for nothing. */
+        SavedLinks.@Nullable OfPath inherited(LinkResults results);
+
         /** The set of checks was replaced. */
         void onChecks(Map<Check, MultiLinkCheck> checks);
 
@@ -93,7 +96,13 @@ public final class LinkAwareChecker {
             MultiLinkCheck next = kept == null ? new MultiLinkCheck(check, inherited) : kept;
             nextMulti.put(check, next);
             for (LinkResults results : next.results()) {
-                single.put(results.check(), known.getOrDefault(Path.of(results), inherited));
+                SavedLinks.OfPath saved = observer.inherited(results);
+                if (saved != null) {
+                    results.restore(saved);
+                }
+                single.put(
+                        results.check(),
+                        saved == null ? known.getOrDefault(Path.of(results), inherited) : saved.health());
                 nextUses.computeIfAbsent(results.check(), unused -> new ArrayList<>(1))
                         .add(new Use(next, results));
             }

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.link;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.Checker;
@@ -40,6 +41,8 @@ public final class LinkMonitor {
 
     private record ZoneKey(String pool, String zone) {}
 
+    private record PathKey(String link, String target) {}
+
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final Journal journal;
@@ -54,6 +57,8 @@ public final class LinkMonitor {
     private final Set<ZoneLinks> undecided = new LinkedHashSet<>();
     private final Set<ZoneLinks> holding = new LinkedHashSet<>();
     private @Nullable ScheduledFuture<?> holdDownTimer;
+    private final Map<PathKey, SavedLinks.OfPath> inheritedPaths = new HashMap<>();
+    private List<SavedLinks.OfZone> inheritedZones = List.of();
 
     /**
      * @param newChecker makes the checker that runs the probes
@@ -94,6 +99,37 @@ public final class LinkMonitor {
                         all.add(new ZonePlan(poolOf(link.name()), "", List.of(link.name()), List.of(), List.of())));
         linkPlans = List.copyOf(nextLinks);
         zonePlans = all;
+    }
+
+    /** The verdicts and hold-downs of this moment. */
+    public SavedLinks save() {
+        return new SavedLinks(
+                checks.values().stream()
+                        .flatMap(check -> check.results().stream())
+                        .map(LinkResults::save)
+                        .toList(),
+                zones.values().stream().flatMap(ZoneLinks::save).toList());
+    }
+
+    /** Has the first plan with links start from what another monitor has saved. */
+    public void inherit(SavedLinks saved) {
+        saved.paths()
+                .forEach(path -> inheritedPaths.merge(
+                        new PathKey(path.link(), path.target()),
+                        path,
+                        (one, other) -> one.health() == Health.DOWN ? other : one));
+        inheritedZones = saved.zones();
+    }
+
+    private void restoreZones() {
+        for (SavedLinks.OfZone saved : inheritedZones) {
+            ZoneLinks zone = zones.get(new ZoneKey(saved.pool(), saved.zone()));
+            if (zone != null) {
+                zone.restore(saved);
+            }
+        }
+        inheritedZones = List.of();
+        inheritedPaths.clear();
     }
 
     /** Replaces the overrides. Those of unknown links apply once the links exist. */
@@ -216,9 +252,17 @@ public final class LinkMonitor {
         }
 
         @Override
+        public SavedLinks.@Nullable OfPath inherited(LinkResults results) {
+            return inheritedPaths.isEmpty() ? null : inheritedPaths.get(new PathKey(results.link(), results.target()));
+        }
+
+        @Override
         public void onChecks(Map<Check, MultiLinkCheck> next) {
             checks = next;
             configure();
+            if (!linkPlans.isEmpty()) {
+                restoreZones();
+            }
             decideAll();
         }
 

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.link;
 
+import io.netty.util.NetUtil;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.Instants;
 import io.millrace.healthcheck.schedule.Check;
@@ -61,6 +62,19 @@ final class LinkResults {
     void health(Health next) {
         health = next;
         blamed &= next == Health.DOWN;
+    }
+
+    SavedLinks.OfPath save() {
+        return new SavedLinks.OfPath(link(), target(), health, blamed);
+    }
+
+    void restore(SavedLinks.OfPath saved) {
+        health = saved.health();
+        blamed = saved.blamed();
+    }
+
+    String target() {
+        return NetUtil.toSocketAddressString(check.target().address());
     }
 
     boolean alive() {

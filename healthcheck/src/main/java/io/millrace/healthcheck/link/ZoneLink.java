@@ -33,6 +33,24 @@ final class ZoneLink {
         results = ofEndpoints;
     }
 
+    SavedLinks.OfZone save(String pool, String zone) {
+        return new SavedLinks.OfZone(
+                link.name(),
+                pool,
+                zone,
+                holdDown.state(),
+                evidence != null,
+                cause,
+                holdDown.factor(),
+                holdDown.recoveredNanos());
+    }
+
+    void restore(SavedLinks.OfZone saved) {
+        holdDown.restore(saved);
+        cause = saved.cause();
+        evidence = saved.blamed() && !results.isEmpty() ? results.get(0) : null;
+    }
+
     MonitoredLink link() {
         return link;
     }
@@ -131,7 +149,7 @@ final class ZoneLink {
     /** The condition of this link for one endpoint, whose own results over it are {@code ofEndpoint}. */
     Condition condition(@Nullable LinkResults ofEndpoint) {
         boolean down = holdDown.state() == LinkState.DOWN
-                || (ofEndpoint != null && ofEndpoint.blamed() && ofEndpoint.failing());
+                || (ofEndpoint != null && ofEndpoint.blamed() && !ofEndpoint.passing());
         boolean unanswered = ofEndpoint != null
                 && (ofEndpoint.silent() || (ofEndpoint.health() == Health.DOWN && !ofEndpoint.passing()));
         if (down) {

@@ -75,6 +75,17 @@ final class ZoneLinks {
         reportedDown.keySet().retainAll(next.keySet());
     }
 
+    Stream<SavedLinks.OfZone> save() {
+        return links.values().stream().map(link -> link.save(pool, zone));
+    }
+
+    void restore(SavedLinks.OfZone saved) {
+        ZoneLink link = links.get(saved.link());
+        if (link != null) {
+            link.restore(saved);
+        }
+    }
+
     Iterable<ZoneLink> links() {
         return links.values();
     }

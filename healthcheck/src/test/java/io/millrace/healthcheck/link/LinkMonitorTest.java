@@ -22,6 +22,44 @@ class LinkMonitorTest {
     }
 
     @Test
+    void aSuccessorNeverUsesALinkThatIsKnownToBeDown() {
+        for (boolean ownCheck : List.of(false, true)) {
+            LinkRig old = new LinkRig(1);
+            old.ownCheck = ownCheck;
+            old.apply(100, 100).deadLinks.add("one");
+            old.dropped = (link, endpoint) -> link.equals("two") && endpoint == 3;
+            old.run(1000);
+
+            LinkRig next = old.successor(100, 100);
+            for (int step = 0; step < 50; step++) {
+                assertThat(next.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of("one")));
+                assertThat(next.choice(3)).isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of("one", "two")));
+                next.run(10);
+            }
+            next.deadLinks.clear();
+            next.run(4000);
+            assertThat(next.active(1)).containsOnly("one", "two");
+        }
+    }
+
+    @Test
+    void aHoldDownEndsInASuccessorAtItsOriginalTime() {
+        rig.apply(100, 100).deadLinks.add("one");
+        rig.run(500);
+        rig.deadLinks.clear();
+        rig.run(1500);
+        assertThat(rig.state("one", "a")).isEqualTo(LinkState.HOLD_DOWN);
+
+        LinkRig next = rig.successor(100, 100);
+        for (int step = 0; step < 150; step++) {
+            assertThat(next.active(1)).as("step %d", step).isEqualTo(rig.active(1));
+            rig.run(10);
+            next.run(10);
+        }
+        assertThat(next.active(1)).containsOnly("one", "two");
+    }
+
+    @Test
     void aRestartedPoolTakesTheFirstResultOverAnyLink() {
         rig.apply(2_000, 1_000);
         rig.deadLinks.addAll(LinkRig.LINKS);

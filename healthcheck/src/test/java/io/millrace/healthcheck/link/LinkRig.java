@@ -80,6 +80,12 @@ final class LinkRig {
 
     /** Configures the pool with a hold-down of two seconds, and lets the first checks pass. */
     LinkRig apply(int intervalMillis, int timeoutMillis) {
+        plan(intervalMillis, timeoutMillis);
+        run(intervalMillis + 50);
+        return this;
+    }
+
+    private void plan(int intervalMillis, int timeoutMillis) {
         List<MemberPlan> members = new ArrayList<>();
         List<ZonePlan> zones = new ArrayList<>();
         for (String zone : List.of("a", "b")) {
@@ -98,8 +104,6 @@ final class LinkRig {
                 .toList();
         PoolPlan pool = new PoolPlan("web", null, TIERS, Duration.ZERO, null, members);
         monitor.apply(List.of(new WatchedPool(pool, routing -> {}, null)), links, zones);
-        run(intervalMillis + 50);
-        return this;
     }
 
     private static Check check(int port, List<String> links, int intervalMillis, int timeoutMillis) {
@@ -151,6 +155,26 @@ final class LinkRig {
             channel.advanceTimeBy(STEP_MILLIS, TimeUnit.MILLISECONDS);
             channel.runPendingTasks();
         }
+    }
+
+    /** Another monitor at the same instant and on the same network, which has yet to run a probe. */
+    LinkRig successor(int intervalMillis, int timeoutMillis) {
+        LinkRig next = new LinkRig(2);
+        next.nanos = nanos;
+        next.ownCheck = ownCheck;
+        next.dropped = dropped;
+        next.deadLinks.addAll(deadLinks);
+        SavedLinks saved = monitor.withLinks(LinkMonitor::save, null);
+        next.monitor.withLinks(
+                links -> {
+                    links.inherit(saved);
+                    return true;
+                },
+                false);
+        // The decisions of a node are applied before its pools.
+        next.monitor.setOverrides(List.of(), "");
+        next.plan(intervalMillis, timeoutMillis);
+        return next;
     }
 
     void restart() {

@@ -81,6 +81,9 @@ final class HealthUpgrade implements UpgradePart {
                 addresses.add(InetAddress.getByAddress(address));
             }
         }
+        // A successor that fails must not have called anybody.
+        health.holdAlarms();
+        inheritance.onceServing(health::raiseHeldAlarms);
         health.monitor().inherit(pools);
         hostNames.inherit(names);
     }

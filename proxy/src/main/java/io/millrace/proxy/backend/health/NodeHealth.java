@@ -70,6 +70,7 @@ public final class NodeHealth implements AutoCloseable {
     private volatile Standing shown;
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean alarmsStopped;
+    private volatile boolean alarmsHeld;
     private boolean closed;
 
     /**
@@ -91,7 +92,11 @@ public final class NodeHealth implements AutoCloseable {
         reachability = new Reachability(network, clocks.monotonic());
         monitor = new Monitor(wire, reachability, clocks.monotonic(), clocks.wall(), seed, mostInFlight);
         alarms = new Alarms(clocks.monotonic(), seed, clocks.wall(), this::pools);
-        monitor.journal().listen(alarms);
+        monitor.journal().listen(event -> {
+            if (!alarmsHeld) {
+                alarms.onTransition(event);
+            }
+        });
         applying = (pools, watched) -> monitor.apply(watched);
         openProblems.add(event ->
                 event.kind() == Transition.Kind.CHECK_BLOCKED && blockedChecks().containsKey(event.pool()));
@@ -118,6 +123,19 @@ public final class NodeHealth implements AutoCloseable {
                                 member -> abandon(pool.endpoints(), member)))
                         .toList());
         shown = read();
+    }
+
+    /** Keeps events from the alarms until {@link #raiseHeldAlarms}. Call it before the first event. */
+    public void holdAlarms() {
+        alarmsHeld = true;
+    }
+
+    /** Raises the alarms of the events so far, as far as the journal has them. It does not wait. */
+    public void raiseHeldAlarms() {
+        wire.loop().execute(() -> {
+            alarmsHeld = false;
+            transitions().forEach(alarms::onTransition);
+        });
     }
 
     /** Raises no more alarms. The checks go on. */

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.config.Workload;
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
@@ -41,7 +42,7 @@ public final class DemandReporter {
     private final DemandReportConfig config;
     private final String balancer;
     private final DemandTracker tracker;
-    private final Deque<Workload> window = new ArrayDeque<>();
+    private final Deque<Workload> window = new ConcurrentLinkedDeque<>();
     private final Set<URI> busy = ConcurrentHashMap.newKeySet();
     private final Set<URI> failing = ConcurrentHashMap.newKeySet();
     private @Nullable HttpClient client;
@@ -56,6 +57,16 @@ public final class DemandReporter {
 
     public DemandReportConfig config() {
         return config;
+    }
+
+    /** The loads of the last few seconds, oldest first. Threading: any thread. */
+    List<Workload> window() {
+        return List.copyOf(window);
+    }
+
+    /** Continues the {@link #window} of a predecessor, so that the reported average does not start from zero. */
+    void inherit(List<Workload> earlier) {
+        window.addAll(earlier.subList(Math.max(0, earlier.size() - WINDOW), earlier.size()));
     }
 
     /** Takes the loads of the last second, by pool. */

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
+import java.util.List;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
@@ -26,6 +27,10 @@ final class DemandSampling {
     private final DemandTracker tracker;
     private final LoadSampler sampler = new LoadSampler(NanoClock.now());
     private volatile @Nullable DemandReporter reporter;
+
+    /** The reporter's window in the predecessor; null unless the next sample is a successor's first. */
+    private volatile @Nullable List<Workload> inheritedWindow;
+
     private @Nullable AnswerTable answers;
     private Map<String, Integer> receivingFailover = Map.of();
 
@@ -41,7 +46,19 @@ final class DemandSampling {
         node.workers().ledger().addUp(NanoClock.now());
         long nowNanos = NanoClock.now();
         Map<String, Workload> loads = sampler.sample(running.pools(), nowNanos);
-        report(config, loads, nowNanos);
+        DemandReporter active = reporter(config);
+        List<Workload> inherited = inheritedWindow;
+        if (inherited != null) {
+            // This sample spans the start of the process, most of which had no clients.
+            inheritedWindow = null;
+            if (active != null) {
+                active.inherit(inherited);
+            }
+            return;
+        }
+        if (active != null) {
+            active.onSample(loads, nowNanos);
+        }
         followFailovers(nowNanos);
         boolean inCluster = node.decisions().inCluster();
         NodeReports reports = node.decisions().store().shared().reports();
@@ -61,7 +78,7 @@ final class DemandSampling {
         }
     }
 
-    private void report(Config config, Map<String, Workload> loads, long nowNanos) {
+    private @Nullable DemandReporter reporter(Config config) {
         DemandReportConfig wanted = config.find(CapacityConfig.class).report();
         DemandReporter active = reporter;
         if (!Objects.equals(wanted, active == null ? null : active.config())) {
@@ -71,9 +88,18 @@ final class DemandSampling {
                     : new DemandReporter(wanted, config.node().name(), tracker);
             reporter = active;
         }
-        if (active != null) {
-            active.onSample(loads, nowNanos);
-        }
+        return active;
+    }
+
+    /** The loads behind the last report of this balancer. Threading: any thread. */
+    List<Workload> window() {
+        DemandReporter active = reporter;
+        return active == null ? List.of() : active.window();
+    }
+
+    /** Takes the {@link #window} of a predecessor. Threading: any thread, before the first sample. */
+    void inherit(List<Workload> window) {
+        inheritedWindow = window;
     }
 
     /** Threading: any thread. */

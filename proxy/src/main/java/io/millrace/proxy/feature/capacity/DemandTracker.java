@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
+import java.util.Base64;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.DemandMessage.Sample;
 import java.nio.ByteBuffer;
@@ -41,6 +42,17 @@ public final class DemandTracker {
     private record Reporter(String addressPool, String balancer) {}
 
     private record Report(Workload load, long untilNanos) {}
+
+    /** A balancer's report as it passes to a successor. */
+    record SavedReport(String addressPool, String balancer, Workload load, long untilNanos) {}
+
+    /** What passes to the successor in an upgrade. {@code peaks} is the result of {@link #stored} in Base64. */
+    record SavedDemand(
+            String peaks,
+            List<SavedReport> reports,
+            Map<String, Workload> reported,
+            Map<String, Long> unsettledUntilNanos,
+            Map<String, Map<String, Double>> trafficByZone) {}
 
     private record Seen(long sequence, int uses) {}
 
@@ -223,6 +235,34 @@ public final class DemandTracker {
             mergePeaks(message, nowMillis);
         }
         return message != null;
+    }
+
+    synchronized SavedDemand save(int maxPeakBytes) {
+        List<SavedReport> saved = new ArrayList<>();
+        reports.forEach((from, report) ->
+                saved.add(new SavedReport(from.addressPool(), from.balancer(), report.load(), report.untilNanos())));
+        Map<String, Map<String, Double>> zones = new HashMap<>();
+        trafficByZone.forEach((pool, amounts) -> zones.put(pool, Map.copyOf(amounts)));
+        return new SavedDemand(
+                Base64.getEncoder().encodeToString(stored(maxPeakBytes)),
+                saved,
+                reported,
+                Map.copyOf(unsettledUntilNanos),
+                zones);
+    }
+
+    /** Adds what a predecessor has saved, before the first tick. Of two reports of a balancer, the later one counts. */
+    synchronized void inherit(SavedDemand saved, long nowMillis) {
+        restore(Base64.getDecoder().decode(saved.peaks()), nowMillis);
+        for (SavedReport each : saved.reports()) {
+            Report known = reports.get(new Reporter(each.addressPool(), each.balancer()));
+            if (known == null || each.untilNanos() - known.untilNanos() > 0) {
+                report(each.addressPool(), each.balancer(), each.load(), each.untilNanos());
+            }
+        }
+        reported = saved.reported();
+        unsettledUntilNanos.putAll(saved.unsettledUntilNanos());
+        trafficByZone.putAll(saved.trafficByZone());
     }
 
     /** How many nodes the demand covers, including this one. */

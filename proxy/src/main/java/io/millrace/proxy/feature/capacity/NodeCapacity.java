@@ -1,5 +1,10 @@
 package io.millrace.proxy.feature.capacity;
 
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.control.StateMessage;
+import java.io.IOException;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.pool.MemberPlan;
@@ -37,12 +42,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread but a worker or the health loop.
  */
 @NullMarked
-public final class NodeCapacity implements FeaturePart, OverrideReview {
+public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradePart {
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The check of a large configuration is repeated less often, so that it takes 5 % of a core at most. */
     private static final int PAUSE_PER_CHECK_TIME = 20;
+
+    private static final StateMessage<SavedCapacity> STATE = new StateMessage<>("capacity/1", SavedCapacity.class);
+
+    /** What passes to the successor in an upgrade. */
+    record SavedCapacity(DemandTracker.SavedDemand demand, List<Workload> window) {}
 
     private final NodeContext node;
     private final DemandTracker tracker = new DemandTracker();
@@ -65,15 +75,41 @@ public final class NodeCapacity implements FeaturePart, OverrideReview {
 
     @Override
     public void onStarted() {
+        STATE.take(node.inheritance(), this::inherit);
+        node.health().alsoTrackProblems(alarms::isOpen);
+        node.inheritance().onceReleased(this::openFile);
+        refresh();
+        node.inheritance().onceReleased(rounds::start);
+    }
+
+    private void openFile() {
         StateDirectory directory = node.decisions().directory();
         if (directory != null) {
             PeakFile stored = new PeakFile(directory.path(), tracker);
             stored.load(WallClock.source().millis());
             file = stored;
         }
-        node.health().alsoTrackProblems(alarms::isOpen);
-        refresh();
-        rounds.start();
+    }
+
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        successor.send(STATE.of(new SavedCapacity(tracker.save(PeakFile.MAX_BYTES), sampling.window())));
+    }
+
+    @Override
+    public void release(TransferSink successor) throws IOException {
+        close();
+        offer(successor);
+    }
+
+    @Override
+    public boolean receive(TransferMessage message) {
+        return STATE.receive(message, this::inherit);
+    }
+
+    private void inherit(SavedCapacity saved) {
+        tracker.inherit(saved.demand(), WallClock.source().millis());
+        sampling.inherit(saved.window());
     }
 
     /** Predicts from the health, overrides and peak demand of this moment. */
@@ -181,6 +217,7 @@ public final class NodeCapacity implements FeaturePart, OverrideReview {
         rounds.end(SAMPLE_NANOS);
         sampling.stopReporting();
         save();
+        file = null;
     }
 
     private CapacityConfig config() {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class PeakFile {
     private static final Logger LOG = LoggerFactory.getLogger(PeakFile.class);
-    private static final int MAX_BYTES = 16 << 20;
+    static final int MAX_BYTES = 16 << 20;
 
     private final Path file;
     private final DemandTracker tracker;

@@ -26,21 +26,23 @@ final class DrillEvents {
     }
 
     void started(Drill drill) {
+        record(Kind.DRILL_STARTED, drill, drill.id(), "none", state(drill), who(drill), "fails " + what(drill));
+    }
+
+    /** The alarm that lasts as long as a hold. */
+    void holding(Drill drill) {
+        String what = "holds " + what(drill) + " until it is stopped";
+        record(Kind.DRILL_ALARM, drill, drill.id(), "none", state(drill), who(drill), what);
+    }
+
+    private static String what(Drill drill) {
         List<?> targets = drill.plan().fail();
-        String what = targets.stream().limit(MAX_TARGETS).map(Object::toString).collect(Collectors.joining(", "))
+        return targets.stream().limit(MAX_TARGETS).map(Object::toString).collect(Collectors.joining(", "))
                 + (targets.size() > MAX_TARGETS ? " and " + (targets.size() - MAX_TARGETS) + " more" : "");
-        String who = (drill.forced() ? "forced" : "started") + " on node " + drill.node() + " by " + drill.origin();
-        record(Kind.DRILL_STARTED, drill, drill.id(), "none", state(drill), who, "fails " + what);
-        if (drill.hold()) {
-            record(
-                    Kind.DRILL_ALARM,
-                    drill,
-                    drill.id(),
-                    "none",
-                    state(drill),
-                    who,
-                    "holds " + what + " until it is stopped");
-        }
+    }
+
+    private static String who(Drill drill) {
+        return (drill.forced() ? "forced" : "started") + " on node " + drill.node() + " by " + drill.origin();
     }
 
     /** A timed drill would have been aborted. */

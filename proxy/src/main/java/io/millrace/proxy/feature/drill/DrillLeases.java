@@ -33,18 +33,22 @@ final class DrillLeases {
 
     /** Empty for a lease that a later version wrote. */
     static Optional<Drill> parse(Lease lease) {
-        String[] parts = lease.text().split(" ", 2);
+        return parse(lease.id(), lease.text(), lease.decision().node(), lease.decision().origin());
+    }
+
+    static Optional<Drill> parse(String id, String text, String node, Origin origin) {
+        String[] parts = text.split(" ", 2);
         List<String> flags = Arrays.asList(parts[0].split(",", -1));
         try {
             return Optional.of(new Drill(
-                    lease.id(),
+                    id,
                     DrillPlanReader.read("plan", parts[parts.length - 1], null),
                     flags.contains("hold"),
                     flags.contains("forced"),
-                    lease.decision().node(),
-                    lease.decision().origin()));
+                    node,
+                    origin));
         } catch (DrillPlanReader.InvalidPlanException unknown) {
-            LOG.warn("drill {} does not run on this node, which cannot read its plan", lease.id());
+            LOG.warn("drill {} does not run on this node, which cannot read its plan", id);
             return Optional.empty();
         }
     }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.drill;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.gtm.manager.AddressPoolDrill;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
@@ -72,8 +74,14 @@ public final class Drills {
     /** A drill that was started or stopped, and how far that has got. */
     public record Order(Drill drill, CompletableFuture<Delivery> delivery) {}
 
+    /** {@code byProbes} is false for a drill that was running before this process, whose targets are out already. */
     private record Running(
-            Drill drill, Lease lease, @Nullable Future<?> deadline, Map<Reason, Long> alarmNanos) {}
+            Drill drill,
+            Lease lease,
+            long startNanos,
+            boolean byProbes,
+            @Nullable Future<?> deadline,
+            Map<Reason, Long> alarmNanos) {}
 
     private final DrillRecords records;
     private final NodeConditions peers;
@@ -81,6 +89,8 @@ public final class Drills {
     private final DrilledMembers members;
     private final LinkDrill links;
     private final DrillEvents events;
+    private final Inheritance inheritance;
+    private final AtomicBoolean abortDeferred = new AtomicBoolean();
     private final List<DrillListener> listeners = new CopyOnWriteArrayList<>();
     private Map<Lease, Optional<Drill>> parsed = Map.of();
     private @Nullable TrafficManager manager;
@@ -88,12 +98,25 @@ public final class Drills {
     /** Null until the node has its first configuration. */
     private volatile @Nullable Config config;
 
-    private boolean awaitsPeers;
+    /** The drill of the predecessor, in an upgrade. */
+    private volatile @Nullable SavedDrill inherited;
+
+    /** Whether a successor has taken over. */
+    private boolean released;
+
+    private volatile boolean awaitsPeers;
 
     private volatile @Nullable Running running;
     private volatile @Nullable State latest;
 
-    Drills(DrillRecords records, NodeConditions peers, NodeHealth health, DrilledMembers members, LinkDrill links) {
+    Drills(
+            DrillRecords records,
+            NodeConditions peers,
+            NodeHealth health,
+            DrilledMembers members,
+            LinkDrill links,
+            Inheritance inheritance) {
+        this.inheritance = inheritance;
         this.records = records;
         this.peers = peers;
         this.health = health;
@@ -118,7 +141,11 @@ public final class Drills {
     /** Whether this node must report unready: the drill fails it, and another node can take over. */
     public boolean failsThisNode() {
         Drill drill = running();
-        return drill != null && targetsThisNode(drill) && hasSurvivor(drill);
+        if (drill == null || !targetsThisNode(drill)) {
+            return false;
+        }
+        SavedDrill earlier = inherited(drill);
+        return hasSurvivor(drill) || (awaitsPeers && earlier != null && earlier.failsNode());
     }
 
     private boolean targetsThisNode(Drill drill) {
@@ -158,6 +185,51 @@ public final class Drills {
         return latest;
     }
 
+    /** The {@link #latest} drill, for a successor. Call it under the lock of the decisions. */
+    @Nullable
+    SavedDrill save() {
+        State state = latest;
+        Running now = running;
+        if (state == null) {
+            return null;
+        }
+        Drill drill = state.drill();
+        return new SavedDrill(
+                drill.id(),
+                DrillLeases.text(drill),
+                drill.node(),
+                drill.origin(),
+                state.end(),
+                state.alarm(),
+                now == null ? 0 : now.startNanos(),
+                targets(drill, Objects.requireNonNull(config)),
+                failsThisNode());
+    }
+
+    /** Takes the result of a predecessor's {@link #save}: before the decisions are opened, and again at its release. */
+    void inherit(SavedDrill saved) {
+        records.locked(() -> {
+            inherited = saved;
+            Drill drill = running();
+            DrillEnd end = saved.end();
+            if (drill == null && end != null) {
+                saved.drill().ifPresent(ended -> latest = new State(ended, end, null));
+            } else if (drill != null && drill.id().equals(saved.id()) && saved.alarm() != null) {
+                latest = new State(drill, null, saved.alarm());
+            }
+        });
+    }
+
+    private @Nullable SavedDrill inherited(Drill drill) {
+        SavedDrill saved = inherited;
+        return saved != null && saved.end() == null && saved.id().equals(drill.id()) ? saved : null;
+    }
+
+    /** Leaves the drills to a successor. The targets stay out for the requests that drain. Call it under the lock. */
+    void release() {
+        released = true;
+    }
+
     /** Why no drill can start now; null if one can. */
     public @Nullable String conflict() {
         Drill other = running();
@@ -185,9 +257,16 @@ public final class Drills {
 
     /** Ends this drill on all nodes if it still runs; for a hold it raises an alarm instead. Does not wait. */
     public void abort(String id, Reason reason, String detail) {
+        if (inheritance.waiting()) {
+            // The predecessor is still in charge. If it has not ended the drill by then, this process does.
+            if (abortDeferred.compareAndSet(false, true)) {
+                inheritance.onceServing(() -> abort(id, reason, detail));
+            }
+            return;
+        }
         records.execute(() -> {
             Running now = running;
-            if (now == null || !now.drill().id().equals(id)) {
+            if (released || now == null || !now.drill().id().equals(id)) {
                 return;
             }
             if (now.drill().hold()) {
@@ -213,7 +292,7 @@ public final class Drills {
         records.locked(() -> {
             if (!Objects.equals(next, manager)) {
                 manager = next;
-                injectIntoDns(running());
+                injectIntoDns(running);
             }
         });
     }
@@ -224,23 +303,53 @@ public final class Drills {
             Config before = config;
             config = next;
             Drill drill = running();
-            if (drill != null && targetsThisNode(drill)) {
-                // Also after a reload, which may change the addresses without any news from a peer.
-                var unused = records.schedule(this::stopAwaitingPeers, PEER_WAIT_NANOS);
+            if (drill == null) {
+                return;
             }
-            if (drill != null && before == null) {
+            // Also after a reload, which may change the addresses without any news from a peer.
+            awaitPeers(drill);
+            SavedDrill earlier = inherited(drill);
+            if (before != null) {
+                abortIfRemoved(drill, targets(drill, before), next, "a reload");
+            } else if (earlier != null) {
+                abortIfRemoved(drill, earlier.targets(), next, "an upgrade");
+            }
+            if (before == null) {
                 // Only now are there alarms to receive the events.
-                events.started(drill);
-            } else if (drill != null && before != null) {
-                DrillNames had = new DrillNames(before, List.of(), List.of());
-                DrillNames has = new DrillNames(next, List.of(), List.of());
-                for (DrillTarget target : drill.plan().fail()) {
-                    if (had.has(target) && !has.has(target)) {
-                        abort(drill.id(), Reason.RECONFIGURED, "a reload removed " + target);
-                    }
-                }
+                announce(drill);
             }
         });
+    }
+
+    private static List<String> targets(Drill drill, Config config) {
+        return drill.plan().fail().stream()
+                .filter(new DrillNames(config, List.of(), List.of())::has)
+                .map(DrillTarget::toString)
+                .toList();
+    }
+
+    private void abortIfRemoved(Drill drill, List<String> had, Config next, String change) {
+        Set<String> has = Set.copyOf(targets(drill, next));
+        had.stream()
+                .filter(target -> !has.contains(target))
+                .forEach(target -> abort(drill.id(), Reason.RECONFIGURED, change + " removed " + target));
+    }
+
+    private void announce(Drill drill) {
+        if (!inheritance.waiting()) {
+            events.started(drill);
+        }
+        if (drill.hold()) {
+            events.holding(drill);
+        }
+    }
+
+    private void awaitPeers(Drill drill) {
+        if (targetsThisNode(drill)) {
+            inheritance.onceReleased(() -> {
+                var unused = records.schedule(this::stopAwaitingPeers, PEER_WAIT_NANOS);
+            });
+        }
     }
 
     private void stopAwaitingPeers() {
@@ -249,7 +358,7 @@ public final class Drills {
     }
 
     private void apply(List<Lease> leases) {
-        if (leases.isEmpty() && running == null) {
+        if (released || (leases.isEmpty() && running == null)) {
             return;
         }
         Map<Lease, Optional<Drill>> known = parsed;
@@ -314,30 +423,42 @@ public final class Drills {
     }
 
     private void inject(Drill drill, Lease lease) {
+        DrillPlan plan = drill.plan();
+        SavedDrill earlier = inherited(drill);
+        long nowNanos = NanoClock.now();
+        long startNanos = earlier == null ? nowNanos : earlier.startNanos();
+        boolean resumed = config == null || inheritance.waiting();
+        boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE && !resumed;
         Future<?> deadline = drill.hold()
                 ? null
                 : records.schedule(
                         () -> abort(drill.id(), Reason.EXPIRED, TIME_IS_UP),
-                        drill.plan().duration().toNanos());
-        running = new Running(drill, lease, deadline, new EnumMap<>(Reason.class));
-        latest = new State(drill, null, null);
-        boolean resumed = config == null;
-        if (!resumed) {
-            events.started(drill);
+                        plan.duration().toNanos() - (nowNanos - startNanos));
+        running = new Running(drill, lease, startNanos, byProbes, deadline, new EnumMap<>(Reason.class));
+        latest = new State(drill, null, earlier == null ? null : earlier.alarm());
+        if (config != null) {
+            announce(drill);
         }
         notifyListeners(listener -> listener.onStarted(drill, resumed));
-        DrillPlan plan = drill.plan();
         members.follow(plan);
-        boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
         health.setDrill(new InjectedFailure(
                 plan.name(), byProbes, !drill.hold(), drill.forced(), members::contains, onRealFailure(drill)));
-        links.start(plan, onRealFailure(drill));
-        injectIntoDns(drill);
+        links.start(plan, byProbes, detail -> {
+            // The first configuration of a successor reports the links that were down already.
+            if (config != null) {
+                onRealFailure(drill).accept(detail);
+            }
+        });
+        injectIntoDns(running);
         awaitsPeers = resumed;
+        if (resumed && config != null) {
+            awaitPeers(drill);
+        }
         abortIfLastNode();
     }
 
-    private void injectIntoDns(@Nullable Drill drill) {
+    private void injectIntoDns(@Nullable Running now) {
+        Drill drill = now == null ? null : now.drill();
         if (manager != null) {
             manager.setDrill(
                     drill == null || drill.plan().addressPools().isEmpty()
@@ -345,7 +466,7 @@ public final class Drills {
                             : new AddressPoolDrill(
                                     drill.plan().name(),
                                     Set.copyOf(drill.plan().addressPools()),
-                                    drill.plan().depth() == DrillPlan.Depth.PROBE,
+                                    now != null && now.byProbes(),
                                     !drill.hold(),
                                     drill.forced(),
                                     onRealFailure(drill)));
@@ -362,7 +483,9 @@ public final class Drills {
         }
         running = null;
         notifyListeners(listener -> listener.onEnded(ended.drill(), end));
-        events.ended(ended.drill(), end);
+        if (!inheritance.waiting()) {
+            events.ended(ended.drill(), end);
+        }
         links.end();
         health.setDrill(null);
         members.follow((DrillPlan) null);

@@ -24,11 +24,10 @@ final class LinkDrill implements Journal.Listener {
     }
 
     /** {@code onRealFailure} runs on the health thread. */
-    void start(DrillPlan plan, Consumer<String> onRealFailure) {
+    void start(DrillPlan plan, boolean byProbes, Consumer<String> onRealFailure) {
         Set<String> links = Set.copyOf(plan.links());
         if (!links.isEmpty()) {
             running = new Running(links, onRealFailure);
-            boolean byProbes = plan.depth() == DrillPlan.Depth.PROBE;
             health.setDrill(plan.name(), byProbes ? Set.of() : links, byProbes ? links : Set.of());
         }
     }

@@ -1,5 +1,9 @@
 package io.millrace.proxy.feature.drill;
 
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.PoolStatus;
@@ -35,13 +39,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects drills and their measuring to a node: what is measured, when it starts and stops, and its metrics. */
 @NullMarked
-final class NodeDrillReports implements FeaturePart, RecoveryPart {
+final class NodeDrillReports implements FeaturePart, RecoveryPart, UpgradePart {
     private static final String PREFIX = "millrace.drill.";
 
     private final NodeContext node;
     private final DrilledMembers members = new DrilledMembers();
     private final Drills drills;
     private final DrillReports reports;
+    private final DrillUpgrade upgrade;
     private @Nullable Future<?> baseline;
 
     NodeDrillReports(NodeContext node) {
@@ -50,7 +55,8 @@ final class NodeDrillReports implements FeaturePart, RecoveryPart {
         NodeDecisions decisions = node.decisions();
         LinkDrill links = new LinkDrill(node.part(NodeLinks.class).health());
         node.health().journal().listen(links);
-        this.drills = new Drills(new DrillRecords(decisions.store()), decisions.peers(), node.health(), members, links);
+        DrillRecords records = new DrillRecords(decisions.store());
+        this.drills = new Drills(records, decisions.peers(), node.health(), members, links, node.inheritance());
         node.part(NodeGtm.class).decisions().follow(drills::attach);
         node.part(NodeCapacity.class).markDrills(this::runningName);
         this.reports = new DrillReports(
@@ -60,7 +66,8 @@ final class NodeDrillReports implements FeaturePart, RecoveryPart {
                 config.cluster() != null,
                 config.node().stateDir(),
                 (id, reason) -> drills.abort(id, DrillEnd.Reason.ERROR_RATE, reason));
-        drills.listen(reports);
+        this.upgrade = new DrillUpgrade(node.inheritance(), records, drills, reports);
+        drills.listen(upgrade);
     }
 
     Drills drills() {
@@ -80,6 +87,27 @@ final class NodeDrillReports implements FeaturePart, RecoveryPart {
     @Override
     public void open() {
         reports.load();
+        upgrade.open();
+    }
+
+    @Override
+    public void onStarted() {
+        upgrade.awaitRelease();
+    }
+
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        upgrade.offer(successor);
+    }
+
+    @Override
+    public void release(TransferSink successor) throws IOException {
+        upgrade.release(successor);
+    }
+
+    @Override
+    public boolean receive(TransferMessage message) {
+        return upgrade.receive(message);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.net.transfer.UpgradePart;
-import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.server.DnsServer;
 import io.millrace.gtm.server.DnsSettings;
@@ -22,6 +20,9 @@ import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.FromFiles;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,6 +151,7 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
         TrafficManager manager = new TrafficManager(
                 health.wire(), health.prober(), NanoClock::now, WallClock.source(), Seeds.next(), node.maxProbes());
         manager.listen(events -> GtmEvents.record(events, health.journal(), NanoClock.now()));
+        TrafficUpgrade.inherit(node.inheritance(), manager);
         return manager;
     }
 
@@ -169,6 +171,7 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
 
     @Override
     public void offer(TransferSink successor) throws IOException {
+        TrafficUpgrade.send(active, successor);
         ActiveGtm running = active;
         if (running != null) {
             DnsUpgrade.offer(running.server(), successor);
@@ -181,6 +184,16 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
         if (running != null) {
             running.server().handOver();
         }
+    }
+
+    @Override
+    public void pause(TransferSink successor) throws IOException {
+        TrafficUpgrade.send(active, successor);
+    }
+
+    @Override
+    public boolean receive(TransferMessage message) {
+        return TrafficUpgrade.receive(active, message);
     }
 
     /** Must run before the health thread ends. */

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.links;
 
+import io.millrace.healthcheck.link.SavedLinks;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Times;
@@ -45,6 +46,9 @@ public final class LinkHealth {
 
     private record Recent(long readNanos, Map<String, LinkStatus> byLink) {}
 
+    /** What passes to the successor in an upgrade. */
+    record SavedHealth(SavedLinks verdicts, LinkRates.SavedRates rates) {}
+
     private record Suspicion(String pool, String zone, String link) {}
 
     private final Monitor monitor;
@@ -72,6 +76,25 @@ public final class LinkHealth {
         registry.listener((endpoint, link, reason) -> suspect(endpoint, link));
         health.applyThrough(this::apply);
         health.alsoTrackProblems(this::isOpen);
+    }
+
+    /** Null without links. */
+    @Nullable
+    SavedHealth save() {
+        return links.isEmpty()
+                ? null
+                : monitor.withLinks(monitored -> new SavedHealth(monitored.save(), rates.save()), null);
+    }
+
+    /** Call it before the first pools are applied. */
+    void inherit(SavedHealth saved) {
+        monitor.withLinks(
+                monitored -> {
+                    monitored.inherit(saved.verdicts());
+                    rates.restore(saved.rates());
+                    return true;
+                },
+                false);
     }
 
     /** Hands the pools to the monitor, together with their links. */

@@ -41,6 +41,9 @@ final class LinkRates {
     private static final int HOURS_KEPT = 24;
     private static final int SAMPLES_PER_HOUR = 3600;
 
+    /** The samples of the last minute, and those with the peaks of each hour, oldest first. */
+    record SavedRates(List<Map<String, Traffic>> samples, List<List<Map<String, Traffic>>> hours, long sampleCount) {}
+
     private record Direction(String link, boolean sent) {
         long rateIn(Map<String, Traffic> sample) {
             Traffic rates = sample.getOrDefault(link, Traffic.NONE);
@@ -107,6 +110,10 @@ final class LinkRates {
                 hours.removeFirst();
             }
         }
+        raisePeaks(sample);
+    }
+
+    private void raisePeaks(Map<String, Traffic> sample) {
         for (String link : sample.keySet()) {
             for (Direction direction : List.of(new Direction(link, true), new Direction(link, false))) {
                 hours.getLast()
@@ -116,6 +123,25 @@ final class LinkRates {
                                 (old, next) -> direction.rateIn(next) > direction.rateIn(old) ? next : old);
             }
         }
+    }
+
+    SavedRates save() {
+        return new SavedRates(
+                lastMinute(),
+                hours.stream()
+                        .map(hour -> hour.values().stream().distinct().toList())
+                        .toList(),
+                sampleCount);
+    }
+
+    /** Call it before the first reading. */
+    void restore(SavedRates saved) {
+        samples.addAll(saved.samples());
+        for (List<Map<String, Traffic>> hour : saved.hours()) {
+            hours.addLast(new HashMap<>());
+            hour.forEach(this::raisePeaks);
+        }
+        sampleCount = saved.sampleCount();
     }
 
     /** The rates of all links at each instant of the last minute. */

@@ -1,5 +1,9 @@
 package io.millrace.proxy.feature.links;
 
+import io.millrace.proxy.control.StateMessage;
+import java.io.IOException;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -24,8 +28,11 @@ import org.slf4j.LoggerFactory;
 
 /** The links of a node. Preparing checks that this machine can use them; {@link #onPools} gives them to the endpoints. */
 @NullMarked
-public final class NodeLinks implements FeaturePart {
+public final class NodeLinks implements FeaturePart, UpgradePart {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLinks.class);
+
+    private static final StateMessage<LinkHealth.SavedHealth> STATE =
+            new StateMessage<>("links/1", LinkHealth.SavedHealth.class);
 
     private final List<Worker> workers;
     private final Links links;
@@ -37,6 +44,9 @@ public final class NodeLinks implements FeaturePart {
         links = new Links(workers);
         health = new LinkHealth(node.health(), links);
         drains = new LinkDrains(node.decisions().store(), health);
+        if (!LinksFeature.linksOf(node.active().config()).isEmpty()) {
+            STATE.take(node.inheritance(), health::inherit);
+        }
     }
 
     public Links links() {
@@ -86,6 +96,15 @@ public final class NodeLinks implements FeaturePart {
         endpoint.links(via.isEmpty() ? null : next);
         if (known == null && endpoint.connections().sum() > 0) {
             workers.forEach(worker -> worker.execute(() -> endpoint.closeIdle(worker)));
+        }
+    }
+
+    /** The successor probes the links from its start, so it sees later changes by itself. */
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        LinkHealth.SavedHealth saved = health.save();
+        if (saved != null) {
+            successor.send(STATE.of(saved));
         }
     }
 

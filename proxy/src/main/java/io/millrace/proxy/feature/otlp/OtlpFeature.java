@@ -31,6 +31,6 @@ public final class OtlpFeature implements Feature {
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new OtlpPart(new Collectors(node.active().config().node().name(), node::metrics));
+        return new OtlpPart(new Collectors(node.active().config().node().name(), node::metrics), node.inheritance());
     }
 }

@@ -1,5 +1,8 @@
 package io.millrace.proxy.feature.otlp;
 
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.FeaturePart;
@@ -13,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Has a node's {@link Collectors} follow its configuration. */
 @NullMarked
-final class OtlpPart implements FeaturePart, TraceSource {
+final class OtlpPart implements FeaturePart, TraceSource, UpgradePart {
 
     private final Collectors collectors;
+    private final Inheritance inheritance;
+    private volatile @Nullable OtlpConfig spansTo;
 
-    OtlpPart(Collectors collectors) {
+    OtlpPart(Collectors collectors, Inheritance inheritance) {
+        this.inheritance = inheritance;
         this.collectors = collectors;
     }
 
@@ -25,7 +31,17 @@ final class OtlpPart implements FeaturePart, TraceSource {
     public Prepared<Void> prepare(Config next) {
         OtlpFeature.Telemetry telemetry = next.find(OtlpFeature.Telemetry.class);
         TracingConfig tracing = telemetry.tracing();
-        return Prepared.onCommit(() -> collectors.apply(telemetry.metrics(), tracing == null ? null : tracing.spans()));
+        // Two processes that export the metrics of one node would overwrite each other's series.
+        return Prepared.onCommit(() -> inheritance.onceReleased(() -> {
+            spansTo = tracing == null ? null : tracing.spans();
+            collectors.apply(telemetry.metrics(), spansTo);
+        }));
+    }
+
+    /** Exports the metrics a last time. The requests that drain still have spans. */
+    @Override
+    public void release(TransferSink successor) {
+        collectors.apply(null, spansTo);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.config.Workload;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -54,6 +55,20 @@ class DemandTrackerTest {
 
     private double peakOfEast() {
         return a.demand(Map.of()).addressPools().get("east").amountOrZero(Workload.Measure.REQUESTS);
+    }
+
+    @Test
+    void aSuccessorHasThePeaksAndTheReports() {
+        DemandTracker old = new DemandTracker();
+        Workload load = new Workload(50.0, 5.0, null);
+        old.report("east", "lb", load, 1_000);
+        old.onTick(new DemandTracker.Tick("a", Map.of("web", load), Set.of("web"), true, Map.of(), 0, 0));
+        StateMessage<DemandTracker.SavedDemand> kind = new StateMessage<>("demand", DemandTracker.SavedDemand.class);
+
+        DemandTracker next = new DemandTracker();
+        kind.receive(kind.of(old.save(PeakFile.MAX_BYTES)), saved -> next.inherit(saved, 0));
+
+        assertThat(next.demand(Map.of())).isEqualTo(old.demand(Map.of())).isNotEqualTo(new DemandTracker().demand(Map.of()));
     }
 
     @Test

@@ -46,6 +46,19 @@ final class DnsWatch {
             this.before = addresses(policy);
             this.during = before;
         }
+
+        Watched(DnsChange saved) {
+            this.id = new PolicyId(saved.service(), saved.policy());
+            this.ttlSeconds = saved.ttlSeconds();
+            this.before = saved.before();
+            this.during = saved.during();
+            this.changeMillis = saved.changeMillis();
+            this.returnMillis = saved.returnMillis();
+        }
+
+        DnsChange change() {
+            return new DnsChange(id.service(), id.policy(), ttlSeconds, changeMillis, returnMillis, before, during);
+        }
     }
 
     /** Watches the policies that answer with one of the pools now. */
@@ -59,6 +72,14 @@ final class DnsWatch {
                     .filter(this::answersWithTarget)
                     .forEach(policy -> watched.add(new Watched(policy, service.ttlSeconds())));
         }
+    }
+
+    List<DnsChange> save() {
+        return watched.stream().map(Watched::change).toList();
+    }
+
+    void restore(List<DnsChange> saved) {
+        saved.forEach(change -> watched.add(new Watched(change)));
     }
 
     /** {@code millis} counts from the start of the drill, also after the rollback. */
@@ -108,15 +129,7 @@ final class DnsWatch {
 
     List<DnsChange> changes() {
         List<DnsChange> changes = new ArrayList<>();
-        for (Watched each : watched) {
-            DnsChange change = new DnsChange(
-                    each.id.service(),
-                    each.id.policy(),
-                    each.ttlSeconds,
-                    each.changeMillis,
-                    each.returnMillis,
-                    each.before,
-                    each.during);
+        for (DnsChange change : save()) {
             if (changes.size() <= MAX_LISTED) {
                 changes.add(change);
             } else {

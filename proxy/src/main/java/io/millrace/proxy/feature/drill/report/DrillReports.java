@@ -58,6 +58,11 @@ public final class DrillReports implements DrillListener {
     /** The drill whose report was last taken from a peer. This node's own does not replace it. */
     private volatile String adoptedId = "";
 
+    /** Whether another process has the state directory, as during an upgrade. */
+    private volatile boolean suspended;
+
+    private volatile @Nullable Counters idle;
+
     // These belong to the report thread.
     private @Nullable DrillReport saved;
     private long savedNanos;
@@ -91,6 +96,54 @@ public final class DrillReports implements DrillListener {
                 Baseline.INTERVAL_MILLIS,
                 Baseline.INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);
+    }
+
+    /** In a successor: stores nothing until {@link #takeOver}. Call it once there are pools, before the first client. */
+    public void suspend() {
+        suspended = true;
+        idle = Counters.read(source, pool -> true);
+    }
+
+    /** Adds a report of the predecessor. */
+    public void inherit(DrillReport report) {
+        store.put(report);
+    }
+
+    /** Continues a measurement of the predecessor, before {@link #takeOver}. {@code end} is null if the drill was running. */
+    public void resume(Drill drill, @Nullable DrillEnd end, SavedMeasurement earlier) {
+        Recorder recorder = new Recorder(drill, earlier.recorder(), source, Objects.requireNonNull(idle));
+        Measurement continued = new Measurement(drill, recorder, source, shared, inCluster);
+        continued.restore(earlier, end);
+        adoptedId = earlier.adopted() ? drill.id() : "";
+        current = continued;
+        later(sampler, 0, () -> sample(continued, ""));
+        later(reporter, 0, () -> {
+            saved = store.get(drill.id());
+            savedNanos = NanoClock.now() - SAVE_NANOS;
+            update(continued);
+        });
+    }
+
+    /** Ends {@link #suspend}. An unfinished report that no measurement continues counts as interrupted. */
+    public void takeOver() {
+        Measurement measuring = current;
+        store.all().stream()
+                .filter(report -> !report.complete() || report.returning())
+                .filter(report -> measuring == null || !measuring.drill().id().equals(report.id()))
+                .forEach(report -> store.put(report.interrupted()));
+        idle = null;
+        suspended = false;
+    }
+
+    /** The measurement of this drill, up to this moment; null if there is none or its report is final. */
+    public @Nullable SavedMeasurement save(String id) {
+        Measurement measuring = current;
+        if (measuring == null || measuring.over() || !measuring.drill().id().equals(id)) {
+            return null;
+        }
+        // The next sample sees a breach of the abort rule again.
+        measuring.recorder().sample();
+        return measuring.save(id.equals(adoptedId));
     }
 
     @Override
@@ -134,7 +187,7 @@ public final class DrillReports implements DrillListener {
     }
 
     private void update(Measurement measurement) {
-        if (measurement.equals(current) && !measurement.over()) {
+        if (measurement.equals(current) && !measurement.over() && !sampler.isShutdown()) {
             later(reporter, UPDATE_MILLIS, () -> update(measurement));
             keep(measurement.update(false));
         }
@@ -220,7 +273,9 @@ public final class DrillReports implements DrillListener {
 
     /** The recent reports, newest first. That of a running drill has the figures so far. */
     public List<DrillReport> recent() {
-        adoptFromPeers();
+        if (!suspended) {
+            adoptFromPeers();
+        }
         return store.all();
     }
 
@@ -245,11 +300,10 @@ public final class DrillReports implements DrillListener {
         return Objects.requireNonNull(verdicts.get(verdict)).sum();
     }
 
-    /** Stops measuring and stores what there is. It must run before the health thread ends. */
+    /** Stops measuring and stores what there is. It must run before the health thread ends. A second call does nothing. */
     public void close() {
         OnDemandThread.finish(sampler);
         Measurement measuring = current;
-        current = null;
         later(reporter, 0, () -> {
             DrillReport last =
                     measuring == null ? null : store.get(measuring.drill().id());

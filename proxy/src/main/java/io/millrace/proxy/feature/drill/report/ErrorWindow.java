@@ -23,6 +23,19 @@ final class ErrorWindow {
         this.rule = rule;
     }
 
+    /** Fills the window from the end of a timeline. Call it first. */
+    void restore(Timeline timeline) {
+        long windowMillis = rule.window().toMillis();
+        long stepMillis = Math.max(1, windowMillis / STEPS);
+        long lastMillis = timeline.lastMillis();
+        for (long millis = Math.max(0, lastMillis - windowMillis); millis <= lastMillis; millis += stepMillis) {
+            readings.addLast(new Reading(
+                    millis,
+                    Math.round(timeline.at(Timeline.REQUESTS, millis)),
+                    Math.round(timeline.at(Timeline.FAILED, millis))));
+        }
+    }
+
     /** Takes the cumulative counts. Returns why the drill must end, or null. */
     @Nullable
     String add(long millis, long requests, long failed) {

@@ -57,6 +57,19 @@ final class LinkPeaks {
         groups.forEach(Group::read);
     }
 
+    /** Continues the peaks of a recording. */
+    static LinkPeaks restore(List<LinkLoad> loads, Counters now) {
+        LinkPeaks peaks = new LinkPeaks(
+                loads.stream()
+                        .map(load -> new LinkLoss(List.of(), load.links(), true, load.predicted(), 0, load.bandwidth()))
+                        .toList(),
+                now);
+        for (int i = 0; i < peaks.groups.size(); i++) {
+            peaks.groups.get(i).peakBitsPerSecond = loads.get(i).peak();
+        }
+        return peaks;
+    }
+
     void update(long nanos) {
         if (nanos - lastNanos < INTERVAL_NANOS) {
             return;

@@ -41,6 +41,11 @@ final class LoadPeaks {
     private long lastNanos;
     private boolean started;
 
+    void restore(Recording recording) {
+        recording.peaks().forEach(peak -> peaks.put(new Zone(peak.pool(), peak.zone()), peak));
+        addressPools.putAll(recording.addressPoolPeaks());
+    }
+
     void update(Counters counters, TrafficSource source) {
         if (started && counters.nanos() - lastNanos < INTERVAL_NANOS) {
             return;

@@ -8,7 +8,7 @@ import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,22 +44,36 @@ final class Measurement {
     private volatile @Nullable DrillEnd end;
     private volatile @Nullable DrillProgress progress;
 
-    private @Nullable Prediction prediction;
+    private volatile @Nullable Prediction prediction;
     private Recording.@Nullable Stage sentStage;
     private long sentMillis;
     private long builtMillis;
-    private boolean complete;
+    private volatile boolean complete;
     private boolean settled;
-    private boolean over;
+    private volatile boolean over;
 
     Measurement(Drill drill, Recorder recorder, TrafficSource source, SharedState shared, boolean inCluster) {
         this.drill = drill;
         this.recorder = recorder;
         this.source = source;
         this.shared = shared;
-        this.peers = new TreeMap<>(shared.confirmations(List.of()));
+        this.peers = new ConcurrentSkipListMap<>(shared.confirmations(List.of()));
         this.recordings = new PeerRecordings(drill.id());
         this.inCluster = inCluster;
+    }
+
+    SavedMeasurement save(boolean adopted) {
+        return new SavedMeasurement(recorder.save(), Map.copyOf(peers), recordings.save(), prediction, complete, adopted);
+    }
+
+    /** Call it before the first update. {@code cause} is null unless the saved recording has its rollback. */
+    void restore(SavedMeasurement saved, @Nullable DrillEnd cause) {
+        peers.clear();
+        peers.putAll(saved.peers());
+        recordings.restore(saved.received());
+        prediction = saved.prediction();
+        complete = saved.complete();
+        end = cause;
     }
 
     Drill drill() {
@@ -71,8 +85,11 @@ final class Measurement {
     }
 
     void end(DrillEnd cause) {
-        end = cause;
-        recorder.end();
+        // A predecessor may have seen the end already.
+        if (end == null) {
+            end = cause;
+            recorder.end();
+        }
     }
 
     @Nullable
@@ -111,8 +128,10 @@ final class Measurement {
         DrillEnd cause = rollback == null ? null : end;
         boolean returning = cause != null && !last && (!own.finished() || recordings.measuring());
         boolean heardAll = recordings.rolledBack(expectedPeers());
-        complete |= cause != null
-                && (last || ((heardAll || sinceEnd >= VERDICT_WAIT_MILLIS) && !awaitsReturn(returning, sinceEnd)));
+        if (cause != null
+                && (last || ((heardAll || sinceEnd >= VERDICT_WAIT_MILLIS) && !awaitsReturn(returning, sinceEnd)))) {
+            complete = true;
+        }
         settled = complete && !returning;
         over = settled && heardAll;
         return build(own, cause, returning);

@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
  * Encodes this node's recording of one drill for the other nodes, and collects theirs.
  *
  * <p>A node's wall clock places its recording on the common time axis only if the ages in its messages bear that out.
- * Otherwise the ages alone do, which is exact but for the delay of the fastest message. Not thread-safe.
+ * Otherwise the ages alone do, which is exact but for the delay of the fastest message.
+ *
+ * <p>Threading: the report thread, except for {@link #save}.
  */
 @NullMarked
 final class PeerRecordings {
@@ -37,7 +39,7 @@ final class PeerRecordings {
     private record Source(String node, long startWallMillis) {}
 
     /** {@code lagMillis} is how much later than this node's the recording began, plus the delay of a message. */
-    private record Received(Recording recording, long lagMillis) {}
+    record Received(Recording recording, long lagMillis) {}
 
     private final String drill;
     private final Map<Source, Received> received = new LinkedHashMap<>();
@@ -58,7 +60,7 @@ final class PeerRecordings {
     }
 
     /** Takes the latest message of each reachable node. Returns whether a node has come, gone, rolled back or finished. */
-    boolean receive(Map<String, ByteBuffer> current, long ownAgeMillis) {
+    synchronized boolean receive(Map<String, ByteBuffer> current, long ownAgeMillis) {
         boolean news = latest.keySet().retainAll(current.keySet());
         for (Map.Entry<String, ByteBuffer> entry : current.entrySet()) {
             if (!entry.getValue().equals(messages.get(entry.getKey()))) {
@@ -90,6 +92,15 @@ final class PeerRecordings {
         received.put(source, new Received(recording, before == null ? lag : Math.min(lag, before.lagMillis())));
         latest.put(node, recording);
         return before == null || before.recording().stage() != recording.stage();
+    }
+
+    synchronized List<Received> save() {
+        return List.copyOf(received.values());
+    }
+
+    void restore(List<Received> saved) {
+        saved.forEach(each -> received.put(
+                new Source(each.recording().node(), each.recording().startWallMillis()), each));
     }
 
     /** Whether all these nodes have reported their rollback. */

@@ -74,8 +74,7 @@ final class Recorder {
         this.resumed = resumed;
         this.source = source;
         DrillPlan plan = drill.plan();
-        allPools = plan.addressPools().size() == plan.fail().size()
-                || !plan.nodes().isEmpty();
+        allPools = countsAllPools(plan);
         failsThisNode = plan.nodes().contains(node);
         dns = new DnsWatch(plan.addressPools(), dnsStatus());
         DrillPlan.Abort abort = plan.abort();
@@ -94,6 +93,51 @@ final class Recorder {
         baseline.forEach(this::record);
         record(start);
         checkErrors(0);
+    }
+
+    /** Continues what a predecessor has recorded. {@code idle} is a reading from before this process had clients. */
+    Recorder(Drill drill, SavedMeasurement.OfRecorder saved, TrafficSource source, Counters idle) {
+        Recording recording = saved.recording();
+        DrillPlan plan = drill.plan();
+        this.drill = drill;
+        this.source = source;
+        node = recording.node();
+        resumed = recording.resumed();
+        allPools = countsAllPools(plan);
+        failsThisNode = plan.nodes().contains(node);
+        startNanos = saved.startNanos();
+        startWallMillis = recording.startWallMillis();
+        routedShares.putAll(saved.routedShares());
+        measuredShares.putAll(saved.measuredShares());
+        atTargetsWhenRestored = saved.atTargetsWhenRestored();
+        hasEndpoints = recording.hasEndpoints();
+        detectedMillis = recording.detectedMillis();
+        endMillis = recording.endMillis();
+        restoredMillis = recording.restoredMillis();
+        finished = recording.finished();
+        for (DrillReport.FailedNode own : recording.failedNodes()) {
+            unreadyMillis = own.unreadyMillis();
+            readyMillis = own.readyMillis();
+        }
+        writer.restore(recording);
+        peaks.restore(recording);
+        linkPeaks = LinkPeaks.restore(recording.links(), Counters.read(source, pool -> true));
+        dns = new DnsWatch(plan.addressPools(), null);
+        dns.restore(saved.dns());
+        errors = plan.abort() == null ? null : new ErrorWindow(plan.abort());
+        if (errors != null) {
+            errors.restore(recording.timeline());
+        }
+        last = idle;
+    }
+
+    synchronized SavedMeasurement.OfRecorder save() {
+        return new SavedMeasurement.OfRecorder(
+                recording(), startNanos, routedShares, measuredShares, atTargetsWhenRestored, dns.save());
+    }
+
+    private static boolean countsAllPools(DrillPlan plan) {
+        return plan.addressPools().size() == plan.fail().size() || !plan.nodes().isEmpty();
     }
 
     private void findShares(List<Counters> baseline) {

@@ -22,6 +22,14 @@ final class TimelineWriter {
     private long[] counts = new long[Timeline.FIRST_SERIES];
     private double expected;
 
+    /** Continues the timeline of a recording. Call it first. */
+    void restore(Recording recording) {
+        recording.series().forEach(series -> counters.put(series, Timeline.FIRST_SERIES + counters.size()));
+        samples = new ArrayList<>(recording.timeline().samples());
+        counts = Arrays.copyOf(samples.get(samples.size() - 1).counts(), Timeline.FIRST_SERIES + counters.size());
+        expected = (double) counts[Timeline.EXPECTED] / Timeline.SCALE;
+    }
+
     /** Adds what a pool did between two readings. Its targets had {@code share} of its requests before the drill. */
     void add(Counters.OfPool before, Counters.OfPool now, PoolTargets targets, double share) {
         long[] assigned = now.assignedSince(before);

@@ -1,0 +1,18 @@
+package io.millrace.gtm.manager;
+
+import org.jspecify.annotations.NullMarked;
+import io.millrace.healthcheck.Health;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+
+/** The check results and failback holds of a {@link TrafficManager}, for that of another process with the same monotonic clock. */
+@NullMarked
+public record SavedTraffic(List<OfAddress> addresses, List<OfPolicy> holds) {
+
+    /** The node's own verdict on an address. */
+    public record OfAddress(String pool, String address, Health health, String cause) {}
+
+    /** A policy that is held on its backup pools. {@code sinceNanos} is the start of its hold-down; null if none runs. */
+    public record OfPolicy(
+            String service, String policy, @Nullable Long sinceNanos, long holdDownNanos) {}
+}

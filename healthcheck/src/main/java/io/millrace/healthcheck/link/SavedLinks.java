@@ -1,0 +1,36 @@
+package io.millrace.healthcheck.link;
+
+import org.jspecify.annotations.NullMarked;
+import io.millrace.healthcheck.Health;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+
+/** What a {@link LinkMonitor} knows, for the monitor of another process with the same monotonic clock. */
+@NullMarked
+public record SavedLinks(List<OfPath> paths, List<OfZone> zones) {
+
+    /**
+     * The verdict on one target over one link.
+     *
+     * @param target its address and port
+     * @param blamed whether the target answers over another link
+     */
+    public record OfPath(String link, String target, Health health, boolean blamed) {}
+
+    /**
+     * The verdict on one link towards one zone.
+     *
+     * @param blamed whether the checks of the endpoints show the link to be at fault
+     * @param factor by which flapping has multiplied the hold-down
+     * @param recoveredNanos when the link last began to work again; null if it never did
+     */
+    public record OfZone(
+            String link,
+            String pool,
+            String zone,
+            LinkState state,
+            boolean blamed,
+            String cause,
+            int factor,
+            @Nullable Long recoveredNanos) {}
+}
