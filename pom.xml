@@ -5,7 +5,7 @@
 
   <groupId>io.millrace</groupId>
   <artifactId>millrace</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Millrace</name>
   <description>A layer 4 and layer 7 load balancer on the JVM</description>
@@ -88,7 +88,7 @@
     <!-- Each TLS key passes through a key store in memory, whose password hashing would dominate the TLS tests. -->
     <jvm.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.keys>
     <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
-    <test.releaseTags>soak | recovery | conformance | packages | benchmarks</test.releaseTags>
+    <test.releaseTags>soak | recovery | upgrade | conformance | packages | benchmarks</test.releaseTags>
     <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
     <!-- The directory of the Java packages whose tests run. -->
@@ -541,6 +541,16 @@
       </properties>
     </profile>
     <profile>
+      <!-- Twenty upgrades under load, which needs the whole machine. -->
+      <id>upgrade</id>
+      <properties>
+        <test.scope>upgrade</test.scope>
+        <test.phase>integration-test</test.phase>
+        <test.forks>1</test.forks>
+        <test.proxyForks>1</test.proxyForks>
+      </properties>
+    </profile>
+    <profile>
       <!-- proxy/pom.xml fetches the suites. -->
       <id>conformance</id>
       <properties>
@@ -550,7 +560,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Installs and runs the tarball, the Debian package and the container image. -->
+      <!-- Installs and runs the tarballs, the Debian package and the container image. -->
       <id>packages</id>
       <properties>
         <test.scope>packages</test.scope>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.millrace</groupId>
     <artifactId>millrace</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>millrace-proxy</artifactId>
   <name>Millrace proxy</name>
@@ -297,6 +297,34 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <!-- Sets millrace.commit for version.properties, unless the command line does. -->
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <!-- Git must not search upwards: unpacked sources may lie inside another repository. -->
+                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false"
+                      outputproperty="git.output" errorproperty="git.error" resultproperty="git.exit">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                </exec>
+                <condition property="millrace.commit" value="${git.output}" else="unknown">
+                  <equals arg1="${git.exit}" arg2="0"/>
+                </condition>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -391,7 +419,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>${antrun-plugin.version}</version>
             <executions>
               <execution>
                 <id>man-page-and-completion</id>
@@ -538,6 +565,21 @@
                       <src>${packages.source}/deb/logrotate</src>
                       <dst>/etc/logrotate.d/millrace</dst>
                       <conffile>true</conffile>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${packages.source}/deb/needrestart.conf</src>
+                      <dst>/etc/needrestart/conf.d/millrace.conf</dst>
+                      <conffile>true</conffile>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${packages.source}/deb/stop-service</src>
+                      <dst>/usr/share/millrace/stop-service</dst>
+                      <mapper>
+                        <type>perm</type>
+                        <filemode>755</filemode>
+                      </mapper>
                     </data>
                     <data>
                       <type>file</type>

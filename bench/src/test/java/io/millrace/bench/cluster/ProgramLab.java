@@ -106,6 +106,14 @@ final class ProgramLab implements AutoCloseable {
         return command;
     }
 
+    /** Starts {@code millrace upgrade} for a node. Its standard error goes to its output. */
+    Process upgrade(int host) throws IOException {
+        Path launcher = Path.of(System.getProperty("millrace.home", ".."), "bin", "millrace");
+        List<String> command = new ArrayList<>(lan().on(host));
+        command.addAll(List.of(launcher.toString(), "upgrade", cluster.file("n" + host + ".yaml").toString()));
+        return new ProcessBuilder(command).redirectErrorStream(true).start();
+    }
+
     /** Stops a node gracefully. */
     void stop(int host) {
         ProcessHandle process = ProcessHandle.of(nodes.remove(host).pid()).orElseThrow();

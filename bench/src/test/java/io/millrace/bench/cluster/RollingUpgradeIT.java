@@ -3,6 +3,7 @@ package io.millrace.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -37,6 +38,7 @@ final class RollingUpgradeIT {
                 lab.start(host, 1, release, "");
             }
             serveOnAllNodes(lab);
+            assertUpgradeIsRefused(lab);
 
             // The coordinator goes first, so both versions take that role in a mixed cluster.
             if (sharesDecisions) {
@@ -59,6 +61,15 @@ final class RollingUpgradeIT {
                 decisions.undoOn(1, 3);
             }
         }
+    }
+
+    /** A release before 0.3.0 cannot hand over, so the restarts that follow are the only way. */
+    private static void assertUpgradeIsRefused(ProgramLab lab) throws IOException, InterruptedException {
+        Process command = lab.upgrade(1);
+        String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(command.waitFor()).as(output).isEqualTo(3);
+        assertThat(output).contains("0.3.0").containsIgnoringCase("restart");
+        lab.assertAllClientsKeepTheirBackends(1);
     }
 
     private static void replace(ProgramLab lab, int host, int seed, String classPath) throws IOException {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace version}: what is running, and on what. */
 @Command(
         name = "version",
-        description = "Print the versions of Millrace, Java and Netty.",
+        description = "Print the versions of Millrace, Java and Netty, and the commit.",
         mixinStandardHelpOptions = true)
 final class VersionCommand implements Runnable {
     @Spec

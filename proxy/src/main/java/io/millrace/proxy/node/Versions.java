@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * The versions of Millrace, Java and Netty, as the build wrote them down.
+ * The versions of Millrace, Java and Netty, and the commit, as the build wrote them down.
  *
  * <p>Why: asking Netty starts half of it, for one line of output.
  */
@@ -26,7 +26,8 @@ public final class Versions {
         return List.of(
                 "Millrace " + built.getProperty("millrace"),
                 "Java " + Runtime.version() + " (" + System.getProperty("java.vm.vendor") + ")",
-                "Netty " + built.getProperty("netty"));
+                "Netty " + built.getProperty("netty"),
+                "Commit " + built.getProperty("commit", "unknown"));
     }
 
     private static Properties built() {

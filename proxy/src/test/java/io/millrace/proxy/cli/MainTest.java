@@ -133,7 +133,8 @@ final class MainTest {
                 .satisfiesExactly(
                         line -> assertThat(line).matches("Millrace \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?"),
                         line -> assertThat(line).startsWith("Java " + Runtime.version()),
-                        line -> assertThat(line).matches("Netty \\d+\\.\\d+\\.\\d+\\.Final"));
+                        line -> assertThat(line).matches("Netty \\d+\\.\\d+\\.\\d+\\.Final"),
+                        line -> assertThat(line).matches("Commit ([0-9a-f]{8,}(-dirty)?|unknown)"));
     }
 
     @ParameterizedTest

@@ -118,7 +118,8 @@ final class DebianPackagesIT {
         // From here on the maintainer scripts see a running systemd, whose commands are recorded.
         root.shell().run("""
                 mkdir -p /run/systemd/system
-                printf '#!/bin/sh\\necho "$*" >>/run/systemctl.log\\necho enabled\\n' >/usr/bin/systemctl
+                install -d -o millrace -m 0700 /run/millrace
+                printf '#!/bin/sh\\necho "$*" >>/run/systemctl.log\\ncase $* in *MainPID*) echo 0 ;; *) echo enabled ;; esac\\n' >/usr/bin/systemctl
                 chmod +x /usr/bin/systemctl
                 """);
     }
@@ -140,7 +141,7 @@ final class DebianPackagesIT {
         assertThat(root.file("/run/systemctl.log")).content().contains("--signal=USR1 millrace.service");
     }
 
-    /** Installs a later version whose default configuration differs. */
+    /** Installs a later version whose default configuration differs. {@link SystemdUpgradeIT} upgrades a running service. */
     private static void upgrade(DebianRoot root) throws Exception {
         root.shell().run("""
                 dpkg-deb --raw-extract /tmp/millrace.deb /tmp/next
@@ -150,10 +151,7 @@ final class DebianPackagesIT {
                 dpkg --force-confdef --install /tmp/next.deb
                 """);
         assertThat(root.file(CONFIG + ".dpkg-dist")).content().contains("# next version");
-        assertThat(root.file("/run/systemctl.log"))
-                .content()
-                .contains("restart millrace.service")
-                .doesNotContain("stop");
+        assertThat(root.file("/run/systemctl.log")).content().doesNotContain("start", "stop");
     }
 
     private static void serveAndReload(DebianRoot root, int port, RecordingBackend second) throws Exception {

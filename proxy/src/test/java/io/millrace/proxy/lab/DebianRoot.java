@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * cannot reach the host's /proc or /dev.
  */
 record DebianRoot(Path directory) {
-    private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /** Installs this machine's Debian release, from the mirror and through the proxy that its apt uses. */
     static DebianRoot bootstrap(Path directory) throws IOException, InterruptedException {

@@ -123,7 +123,7 @@ final class Postgresql implements AutoCloseable {
         }
     }
 
-    private static Path find(String program) throws IOException {
+    static Path find(String program) throws IOException {
         assertThat(VERSIONS).as("the Debian package postgresql").isDirectory();
         try (Stream<Path> versions = Files.list(VERSIONS)) {
             Path newest = versions.filter(version -> Files.isExecutable(version.resolve("bin/postgres")))

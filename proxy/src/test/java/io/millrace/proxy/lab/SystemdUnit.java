@@ -25,7 +25,8 @@ final class SystemdUnit {
     /** Runs ExecStart; {@code notifySocket} is a path inside the root. */
     ChildProcess start(Shell outer, String notifySocket) throws IOException {
         return shell(outer)
-                .through("env", "NOTIFY_SOCKET=" + notifySocket, value("Environment"))
+                .through("env", "NOTIFY_SOCKET=" + notifySocket)
+                .through(values("Environment").toArray(String[]::new))
                 .start("umask " + value("UMask") + "; exec " + value("ExecStart"));
     }
 
@@ -38,7 +39,8 @@ final class SystemdUnit {
 
     private Shell shell(Shell outer) {
         String state = "/var/lib/" + value("StateDirectory");
-        return root.readOnlyShell(outer, "/tmp", state, "/var/log/" + value("LogsDirectory"))
+        String runtime = "/run/" + value("RuntimeDirectory");
+        return root.readOnlyShell(outer, "/tmp", state, runtime, "/var/log/" + value("LogsDirectory"))
                 .through(
                         "setpriv",
                         "--reuid=" + value("User"),

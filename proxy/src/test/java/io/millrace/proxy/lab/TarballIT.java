@@ -55,6 +55,13 @@ final class TarballIT {
     }
 
     @Test
+    void printsTheCommitThatItWasBuiltFrom() throws Exception {
+        Shell.Result head = Shell.HOST.attempt("git --git-dir=\"$1/.git\" rev-parse --short=8 HEAD", Packages.CHECKOUT);
+        assertThat(Shell.HOST.run("\"$1/bin/millrace\" version", home))
+                .contains("\nCommit " + (head.exit() == 0 ? head.output() : "unknown"));
+    }
+
+    @Test
     void hasExamplesThatLoad() throws Exception {
         assertThat(Shell.HOST.run("cd \"$1/examples\"; ../bin/millrace check millrace.yaml", home))
                 .contains("millrace.yaml");

@@ -154,6 +154,15 @@ final class SuccessorProcess implements TransferSink {
                 : "exited with code " + process.exitValue() + " (the node's log has its output)";
     }
 
+    /** Runs {@code action}, on any thread, if the process ends with an error or by a signal. */
+    void onCrash(Runnable action) {
+        var unused = process.onExit().thenRun(() -> {
+            if (process.exitValue() != 0) {
+                action.run();
+            }
+        });
+    }
+
     /** Threading: any thread. */
     void kill() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -1,35 +1,35 @@
 package io.millrace.proxy.cli.upgrade;
 
-import io.millrace.proxy.control.report.ReloadStatus;
-import io.millrace.proxy.net.loop.Worker;
-import java.util.stream.Stream;
-import io.millrace.proxy.node.Versions;
-import java.util.Map;
-import java.util.List;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.concurrent.TimeUnit;
-import java.util.Objects;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import io.millrace.proxy.control.client.ExitCode;
-import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.net.socket.SystemdNotifier;
-import io.millrace.proxy.node.Reloads;
-import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.report.ReloadStatus;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.SystemdNotifier;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.node.Versions;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The part of a {@code millrace run} process in upgrades: it may begin as a successor, and end by handing over to one.
@@ -219,7 +219,12 @@ public final class Upgrades implements AutoCloseable {
             closeSocket();
             asked.finish(e.exitCode(), String.valueOf(e.getMessage()));
         }
-        predecessor.drain(drain, stop);
+        CompletableFuture<Void> leave = stop.copy();
+        if (environment.containsKey("NOTIFY_SOCKET")) {
+            // Nothing accepts clients after a crash, and systemd restarts the service only once this process is gone.
+            predecessor.successor().onCrash(() -> leave.complete(null));
+        }
+        predecessor.drain(drain, leave);
         return true;
     }
 
