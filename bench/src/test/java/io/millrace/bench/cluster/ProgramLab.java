@@ -110,7 +110,10 @@ final class ProgramLab implements AutoCloseable {
     Process upgrade(int host) throws IOException {
         Path launcher = Path.of(System.getProperty("millrace.home", ".."), "bin", "millrace");
         List<String> command = new ArrayList<>(lan().on(host));
-        command.addAll(List.of(launcher.toString(), "upgrade", cluster.file("n" + host + ".yaml").toString()));
+        command.addAll(List.of(
+                launcher.toString(),
+                "upgrade",
+                cluster.file("n" + host + ".yaml").toString()));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 

@@ -1,9 +1,9 @@
 package io.millrace.gtm.manager;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.healthcheck.Health;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The check results and failback holds of a {@link TrafficManager}, for that of another process with the same monotonic clock. */
 @NullMarked

@@ -1,15 +1,15 @@
 package io.millrace.gtm.server;
 
-import org.jspecify.annotations.NullMarked;
+import io.netty.channel.ChannelException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import org.slf4j.Logger;
-import java.net.InetSocketAddress;
-import org.slf4j.LoggerFactory;
-import io.netty.channel.ChannelException;
 import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The TCP and UDP sockets of one address, whose port is never 0. The thread that reconfigures the server uses it. */
 @NullMarked
@@ -95,7 +95,8 @@ final class AddressPorts {
     }
 
     /** Null if the address could not be bound. */
-    @Nullable DnsSockets share() {
+    @Nullable
+    DnsSockets share() {
         ports.forEach(BoundPort::markShared);
         return tcp == null ? null : new DnsSockets(address, tcp.descriptor(), List.copyOf(udpDescriptors));
     }

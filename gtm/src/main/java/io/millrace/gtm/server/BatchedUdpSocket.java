@@ -65,7 +65,9 @@ final class BatchedUdpSocket implements BoundPort {
         this(address, open(address), state, threads);
         shared = false;
         try {
-            configure(address.getAddress() instanceof Inet6Address, address.getAddress().isAnyLocalAddress());
+            configure(
+                    address.getAddress() instanceof Inet6Address,
+                    address.getAddress().isAnyLocalAddress());
             Libc.check(setOption(IPPROTO_IP, IP_FREEBIND, freeBind ? 1 : 0));
             byte[] socketAddress = socketAddress(address);
             Libc.check(Libc.bind(fd, socketAddress, socketAddress.length));
@@ -101,7 +103,8 @@ final class BatchedUdpSocket implements BoundPort {
 
     private void configure(boolean ipv6, boolean wildcard) throws IOException {
         Libc.check(setOption(SOL_SOCKET, SO_REUSEPORT, 1));
-        Libc.check(Libc.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, RECEIVE_TIMEOUT, RECEIVE_TIMEOUT.length * Integer.BYTES));
+        Libc.check(
+                Libc.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, RECEIVE_TIMEOUT, RECEIVE_TIMEOUT.length * Integer.BYTES));
         if (ipv6) {
             Libc.check(setOption(IPPROTO_IPV6, IPV6_V6ONLY, 0));
         }

@@ -1,8 +1,8 @@
 package io.millrace.gtm.server;
 
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import java.net.InetSocketAddress;
 
 /** A process that still serves while a {@link DnsServer} starts. The defaults stand for none. */
 @NullMarked

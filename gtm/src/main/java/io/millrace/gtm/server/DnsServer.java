@@ -1,6 +1,5 @@
 package io.millrace.gtm.server;
 
-import java.util.concurrent.TimeUnit;
 import io.millrace.gtm.zone.Zones;
 import io.netty.channel.ChannelException;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -108,10 +108,12 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /** The binding joins {@code added} before its first socket is opened, so that a failure closes all of them. */
-    private AddressPorts bind(InetSocketAddress configured, boolean virtual, List<AddressPorts> added, DnsPredecessor predecessor)
+    private AddressPorts bind(
+            InetSocketAddress configured, boolean virtual, List<AddressPorts> added, DnsPredecessor predecessor)
             throws IOException {
         DnsSockets inherited = predecessor.take(configured);
-        InetSocketAddress address = inherited == null ? probe(configured, virtual, added, predecessor) : inherited.bound();
+        InetSocketAddress address =
+                inherited == null ? probe(configured, virtual, added, predecessor) : inherited.bound();
         if (loop == null) {
             loop = new ServerLoop(nativeTransport);
         }

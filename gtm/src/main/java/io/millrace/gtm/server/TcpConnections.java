@@ -1,14 +1,14 @@
 package io.millrace.gtm.server;
 
-import java.util.concurrent.TimeUnit;
-import io.netty.util.concurrent.Promise;
-import io.netty.util.concurrent.Future;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** The open TCP connections of a server, in order of their last query, and their limits. Runs on the event loop. */

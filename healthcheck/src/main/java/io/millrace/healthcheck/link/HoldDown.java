@@ -1,8 +1,8 @@
 package io.millrace.healthcheck.link;
 
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the return of a link that has failed. The delay doubles each time the link fails again soon after it

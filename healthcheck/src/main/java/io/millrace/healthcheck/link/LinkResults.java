@@ -1,10 +1,10 @@
 package io.millrace.healthcheck.link;
 
-import io.netty.util.NetUtil;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.Instants;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.verdict.ProbeResult;
+import io.netty.util.NetUtil;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

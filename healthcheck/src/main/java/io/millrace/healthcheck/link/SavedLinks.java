@@ -1,9 +1,9 @@
 package io.millrace.healthcheck.link;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.healthcheck.Health;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link LinkMonitor} knows, for the monitor of another process with the same monotonic clock. */
 @NullMarked

@@ -156,6 +156,8 @@ final class NameMemory {
     void inherit(List<InetAddress> known) {
         addresses = List.copyOf(known);
         ipv4 = known.stream().filter(Inet4Address.class::isInstance).toList();
-        ipv6 = known.stream().filter(address -> !(address instanceof Inet4Address)).toList();
+        ipv6 = known.stream()
+                .filter(address -> !(address instanceof Inet4Address))
+                .toList();
     }
 }

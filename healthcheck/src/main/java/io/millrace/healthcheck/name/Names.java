@@ -1,7 +1,7 @@
 package io.millrace.healthcheck.name;
 
-import java.net.InetAddress;
 import io.millrace.healthcheck.probe.Wire;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

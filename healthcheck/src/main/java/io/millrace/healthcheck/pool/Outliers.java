@@ -1,9 +1,9 @@
 package io.millrace.healthcheck.pool;
 
-import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.Decision;
+import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.outlier.OutlierDetector;
 import io.millrace.healthcheck.outlier.OutlierPolicy;
 import io.millrace.healthcheck.outlier.Siblings;

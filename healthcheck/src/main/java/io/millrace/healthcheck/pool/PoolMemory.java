@@ -1,13 +1,13 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import java.util.HashSet;
-import org.jspecify.annotations.NullMarked;
 import java.util.List;
-import io.millrace.healthcheck.Health;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What a {@link Monitor} knows of one pool, for a monitor that continues its work on the same monotonic clock.

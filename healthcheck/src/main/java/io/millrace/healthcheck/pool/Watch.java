@@ -1,6 +1,5 @@
 package io.millrace.healthcheck.pool;
 
-import java.util.Arrays;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
@@ -11,6 +10,7 @@ import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

@@ -37,7 +37,14 @@ public final class Commands implements Runnable {
         CommandLine ctl = new CommandLine(new CtlCommand());
         features.forEach(feature -> feature.ctlCommands().forEach(ctl::addSubcommand));
         CommandLine root = new CommandLine(new Commands());
-        List.of(new DemoCommand(), new ProxyCommand(), new RunCommand(), new CheckCommand(), new UpgradeCommand(), ctl, new TopCommand())
+        List.of(
+                        new DemoCommand(),
+                        new ProxyCommand(),
+                        new RunCommand(),
+                        new CheckCommand(),
+                        new UpgradeCommand(),
+                        ctl,
+                        new TopCommand())
                 .forEach(root::addSubcommand);
         features.forEach(feature -> feature.commands().forEach(root::addSubcommand));
         List.of(new SchemaCommand(), new ArchiveCommand(), new VersionCommand()).forEach(root::addSubcommand);

@@ -292,7 +292,8 @@ final class CtlCommand extends Ctl {
             @Mixin Reason reason)
             throws CommandFailure {
         if (preview && (guard != null || scope != null && !scope.equals("node"))) {
-            throw CommandFailure.misused("--preview changes nothing and asks one node (expected: no --guard or --scope)");
+            throw CommandFailure.misused(
+                    "--preview changes nothing and asks one node (expected: no --guard or --scope)");
         }
         ReloadCalls calls = new ReloadCalls(client(), json, out());
         return preview ? calls.preview() : calls.reload(ScopeOption.addTo(because(reason), scope), guard);

@@ -1,10 +1,10 @@
 package io.millrace.proxy.cli;
 
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Spells commands for the user to paste into another shell, whatever its directory and {@code PATH} are. */
 @NullMarked

@@ -1,9 +1,9 @@
 package io.millrace.proxy.cli;
 
-import java.util.List;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The {@code millrace} process.
@@ -21,7 +21,10 @@ public final class Main {
         ProcessLaunch.avoidSpawnHelper();
         EnvironmentProxy.install(System.getenv());
         PrintWriter err = new PrintWriter(System.err, true);
-        System.exit(isPlainRun(args) ? Foreground.run(Path.of(args[1]), List.of(args), err) : Commands.execute(out(), err, args));
+        System.exit(
+                isPlainRun(args)
+                        ? Foreground.run(Path.of(args[1]), List.of(args), err)
+                        : Commands.execute(out(), err, args));
     }
 
     /**

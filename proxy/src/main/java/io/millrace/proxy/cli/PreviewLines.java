@@ -1,15 +1,15 @@
 package io.millrace.proxy.cli;
 
-import java.util.List;
-import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.client.Line;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.report.PreviewReport;
-import java.util.function.Function;
-import java.util.ArrayList;
 import io.millrace.proxy.control.client.Tone;
+import io.millrace.proxy.control.report.Percent;
+import io.millrace.proxy.control.report.PreviewReport;
 import io.millrace.proxy.control.report.PreviewReport.RouteShift;
 import io.millrace.proxy.control.report.PreviewReport.TrialResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
 /** What {@code ctl reload --preview} prints. */
 @NullMarked
@@ -36,10 +36,12 @@ final class PreviewLines {
             String title = "traffic, by a sample of " + preview.sampled() + " recent requests";
             section(title, "none would go elsewhere", preview.traffic(), PreviewLines::shift);
         }
-        long failing = preview.endpoints().stream().filter(trial -> !trial.passed()).count();
+        long failing =
+                preview.endpoints().stream().filter(trial -> !trial.passed()).count();
         if (!preview.endpoints().isEmpty()) {
             section(
-                    "new or changed endpoints, " + failing + " of " + preview.endpoints().size() + " fail their check",
+                    "new or changed endpoints, " + failing + " of "
+                            + preview.endpoints().size() + " fail their check",
                     "",
                     preview.endpoints(),
                     PreviewLines::trial);

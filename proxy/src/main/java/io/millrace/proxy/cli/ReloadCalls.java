@@ -1,35 +1,35 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.control.client.Screen;
-import io.millrace.proxy.control.client.Line;
-import java.util.HashSet;
-import io.millrace.proxy.control.report.PreviewReport;
-import io.millrace.proxy.control.report.ReloadStatus;
-import io.millrace.proxy.control.report.ReloadReport;
-import io.millrace.proxy.control.report.RolloutReport;
 import io.millrace.proxy.control.client.AdminClient;
-import java.util.Set;
-import java.util.List;
-import java.util.Map;
-import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.control.client.Tone;
-import io.millrace.proxy.control.client.Harmless;
-import io.millrace.proxy.control.report.ReloadResult;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.report.StatusReport;
-import io.millrace.proxy.control.client.ExitCode;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.client.CommandFailure;
-import io.millrace.proxy.control.report.GuardReport;
-import java.util.EnumSet;
 import io.millrace.proxy.control.client.AdminClient.Answer;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.Harmless;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.Screen;
+import io.millrace.proxy.control.client.Tone;
+import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
+import io.millrace.proxy.control.report.PreviewReport;
+import io.millrace.proxy.control.report.ReloadReport;
+import io.millrace.proxy.control.report.ReloadResult;
+import io.millrace.proxy.control.report.ReloadStatus;
+import io.millrace.proxy.control.report.RolloutReport;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutState;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
+import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.control.report.Words;
 import java.io.PrintWriter;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of {@code ctl reload} and {@code ctl rollback}. They follow a guard or a reload of the cluster to its end,
@@ -159,7 +159,9 @@ final class ReloadCalls {
             case UNDO_FAILED -> "cannot undo the change";
         };
         boolean bad = node.step() == RolloutStep.FAILED || node.step() == RolloutStep.UNDO_FAILED;
-        print(bad ? Tone.BAD : Tone.PLAIN, node.name() + ": " + words + (node.detail().isEmpty() ? "" : ": " + node.detail()));
+        print(
+                bad ? Tone.BAD : Tone.PLAIN,
+                node.name() + ": " + words + (node.detail().isEmpty() ? "" : ": " + node.detail()));
     }
 
     private ReloadStatus poll() throws CommandFailure {

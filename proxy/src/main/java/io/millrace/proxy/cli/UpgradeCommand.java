@@ -1,15 +1,15 @@
 package io.millrace.proxy.cli;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.client.CommandFailure;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.time.Duration;
 import io.millrace.proxy.cli.upgrade.UpgradeClient;
-import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.config.Durations;
+import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.ConfigArgument;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.config;
 
 import java.time.Duration;
-import org.jspecify.annotations.NullMarked;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code reload}. */

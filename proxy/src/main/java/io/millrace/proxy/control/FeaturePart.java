@@ -1,10 +1,10 @@
 package io.millrace.proxy.control;
 
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.net.tls.FromFiles;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

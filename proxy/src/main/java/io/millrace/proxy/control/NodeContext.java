@@ -1,12 +1,12 @@
 package io.millrace.proxy.control;
 
-import io.millrace.proxy.net.transfer.Inheritance;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,13 +1,5 @@
 package io.millrace.proxy.control;
 
-import java.time.Instant;
-import org.jspecify.annotations.NullMarked;
-import java.io.IOException;
-import org.slf4j.Logger;
-import java.util.function.Consumer;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.net.transfer.Inheritance;
-import io.millrace.proxy.net.transfer.TransferMessage;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -16,9 +8,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
+import java.util.function.Consumer;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A kind of upgrade message that carries a feature's state: one record as compressed JSON.

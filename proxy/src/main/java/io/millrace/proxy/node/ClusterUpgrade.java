@@ -1,24 +1,24 @@
 package io.millrace.proxy.node;
 
-import java.io.IOException;
-import io.millrace.sessionsync.shared.NodeReports;
 import io.millrace.proxy.config.ClusterConfig;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.Map;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import java.nio.ByteBuffer;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
-import java.util.HashMap;
-import io.millrace.sessionsync.shared.SharedState;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.sessionsync.engine.EngineException;
+import io.millrace.sessionsync.shared.NodeReports;
+import io.millrace.sessionsync.shared.SharedState;
 import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes on the node's place in its cluster. The old process leaves and the successor joins on the same port; until then the
@@ -102,7 +102,8 @@ final class ClusterUpgrade implements UpgradePart {
     private void sendPeers(TransferSink successor) throws IOException {
         Map<String, Map<Integer, ByteBuffer>> peers = new HashMap<>();
         for (int topic = 0; topic < NodeReports.TOPICS; topic++) {
-            for (Map.Entry<String, ByteBuffer> each : shared.reports().current(topic).entrySet()) {
+            for (Map.Entry<String, ByteBuffer> each :
+                    shared.reports().current(topic).entrySet()) {
                 peers.computeIfAbsent(each.getKey(), peer -> new HashMap<>()).put(topic, each.getValue());
             }
         }

@@ -1,39 +1,39 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.traffic.l4.DetachedConnection;
-import io.millrace.proxy.control.report.InForce;
-import java.util.ArrayList;
-import java.net.InetAddress;
-import io.millrace.proxy.net.loop.Worker;
-import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import io.millrace.proxy.config.UpstreamConfig;
-import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.listener.Listener;
-import io.millrace.proxy.config.UpstreamProtocol;
-import io.millrace.proxy.net.socket.Sockets;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.stats.tally.Tally;
-import java.util.HashMap;
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.traffic.listener.Admission;
-import java.util.Map;
-import java.util.List;
-import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.traffic.client.Networks;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.traffic.upgrade.MovedRelay;
 import io.millrace.proxy.config.SendProxy;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
-import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
-import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.UpstreamConfig;
+import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.InForce.BoundListener;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.listener.Admission;
+import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.traffic.upgrade.MovedRelay;
 import io.millrace.proxy.traffic.upgrade.MovedRelay.RelayBinding;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the connections of another process to the workers, under the listeners, pools and endpoints of the same names. A relay
@@ -97,7 +97,8 @@ final class ConnectionAdopter {
         TcpSocket socket = Sockets.adopt(worker, idle.socket());
         Listener listener = listenerNamed(idle.accepted().listener(), true);
         if (listener == null) {
-            listener = listenerAt(socket.localAddress(), idle.accepted().client().source().getAddress());
+            listener = listenerAt(
+                    socket.localAddress(), idle.accepted().client().source().getAddress());
         }
         if (listener == null) {
             socket.close();
@@ -123,7 +124,8 @@ final class ConnectionAdopter {
     private @Nullable Listener listenerNamed(String name, boolean http) {
         for (BoundListener each : inForce.get().listeners()) {
             Protocol protocol = each.config().protocol();
-            boolean fits = http ? protocol == Protocol.HTTP : protocol == Protocol.TCP || protocol == Protocol.TLS_PASSTHROUGH;
+            boolean fits =
+                    http ? protocol == Protocol.HTTP : protocol == Protocol.TCP || protocol == Protocol.TLS_PASSTHROUGH;
             if (fits && each.config().name().equals(name)) {
                 return each.listener();
             }
@@ -136,7 +138,8 @@ final class ConnectionAdopter {
         Listener found = null;
         for (BoundListener each : inForce.get().listeners()) {
             boolean wildcard = each.addresses().stream()
-                    .anyMatch(bound -> bound.getPort() == local.getPort() && bound.getAddress().isAnyLocalAddress());
+                    .anyMatch(bound -> bound.getPort() == local.getPort()
+                            && bound.getAddress().isAnyLocalAddress());
             boolean binds = each.addresses().contains(local) || (found == null && wildcard);
             if (binds && each.config().protocol() != Protocol.UDP) {
                 found = each.listener();
@@ -151,7 +154,8 @@ final class ConnectionAdopter {
 
     private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {
         for (Endpoint each : pool == null ? List.<Endpoint>of() : pool.endpoints()) {
-            if (each.address().equals(target.address()) && each.identity().zone().equals(target.zone())) {
+            if (each.address().equals(target.address())
+                    && each.identity().zone().equals(target.zone())) {
                 return each;
             }
         }

@@ -1,21 +1,21 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.session.Departures;
 import io.millrace.proxy.config.Config;
-import org.slf4j.LoggerFactory;
-import java.util.LinkedHashMap;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.sessionsync.engine.EngineException;
-import org.slf4j.Logger;
-import java.util.Set;
+import io.millrace.sessionsync.engine.SessionCopy;
+import io.millrace.sessionsync.table.SessionTable;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
-import io.millrace.sessionsync.table.SessionTable;
-import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.backend.pool.Pool;
-import org.jspecify.annotations.Nullable;
-import io.millrace.sessionsync.engine.SessionCopy;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.backend.session.Departures;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The sessions that a change of the configuration ends: counted for a preview, or copied for a rollback. */
 @NullMarked

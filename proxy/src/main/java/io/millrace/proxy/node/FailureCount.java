@@ -1,19 +1,19 @@
 package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.traffic.listener.Listener;
-import java.util.Set;
-import io.millrace.proxy.traffic.listener.EntranceFailure;
-import io.millrace.proxy.traffic.l4.udp.Drop;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.l4.udp.FlowEnd;
-import java.util.Map;
-import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
-import java.util.Objects;
-import java.util.concurrent.atomic.LongAdder;
+import io.millrace.proxy.traffic.l4.udp.Drop;
+import io.millrace.proxy.traffic.l4.udp.FlowEnd;
+import io.millrace.proxy.traffic.l4.udp.UdpCounters;
+import io.millrace.proxy.traffic.listener.EntranceFailure;
+import io.millrace.proxy.traffic.listener.Listener;
 import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
 
 /** Requests and connections, and how many of them failed in a way that a wrong configuration can cause. */
 @NullMarked

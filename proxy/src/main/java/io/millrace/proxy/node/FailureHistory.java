@@ -1,16 +1,16 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.traffic.listener.Listener;
-import java.util.function.Supplier;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import io.millrace.proxy.control.report.InForce;
-import java.util.HashMap;
 
 /**
  * The failure counts of each listener over the last minute. They are always kept, because any reload may be guarded.
@@ -68,7 +68,8 @@ final class FailureHistory {
         Map<Listener, FailureCount> start = counts();
         return () -> {
             Map<String, FailureCount> since = new LinkedHashMap<>();
-            start.forEach((listener, count) -> since.put(listener.name(), FailureCount.of(listener).since(count)));
+            start.forEach((listener, count) ->
+                    since.put(listener.name(), FailureCount.of(listener).since(count)));
             return since;
         };
     }

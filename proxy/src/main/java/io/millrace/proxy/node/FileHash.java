@@ -1,12 +1,12 @@
 package io.millrace.proxy.node;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.config.ConfigText;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.net.tls.FileStamp;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.FileStamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The hash of the configuration file as it is now. It is read again only when it has changed. Threading: any. */
 @NullMarked

@@ -1,8 +1,8 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.report.Percent;
 import java.util.List;
 import java.util.Map;
-import io.millrace.proxy.control.report.Percent;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +85,8 @@ final class GuardRule {
                         after.failed(),
                         after.total(),
                         Percent.fine(after.rate()),
-                        totalBefore == 0 ? "with no traffic before" : "against " + Percent.fine(rateBefore) + " before");
+                        totalBefore == 0
+                                ? "with no traffic before"
+                                : "against " + Percent.fine(rateBefore) + " before");
     }
 }

@@ -1,13 +1,13 @@
 package io.millrace.proxy.node;
 
-import java.util.function.Supplier;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import java.time.Instant;
-import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.config.GuardConfig;
-import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The time after one reload in which failures are watched.
@@ -43,6 +43,7 @@ record GuardWindow(
 
     private GuardReport watching(long leftMillis, FailureCount all) {
         long windowMillis = settings.window().toMillis();
-        return new GuardReport(id, GuardState.WATCHING, startedAt, windowMillis, leftMillis, all.total(), all.failed(), "");
+        return new GuardReport(
+                id, GuardState.WATCHING, startedAt, windowMillis, leftMillis, all.total(), all.failed(), "");
     }
 }

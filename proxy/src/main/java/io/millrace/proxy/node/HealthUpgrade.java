@@ -1,26 +1,26 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.name.KnownName;
+import io.millrace.healthcheck.outlier.Decision;
+import io.millrace.healthcheck.outlier.OngoingEjection;
+import io.millrace.healthcheck.pool.PoolMemory;
 import io.millrace.healthcheck.tier.FailbackProgress;
-import java.io.IOException;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.Map;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import java.net.InetAddress;
-import java.util.List;
-import io.millrace.healthcheck.pool.PoolMemory;
-import io.millrace.healthcheck.outlier.OngoingEjection;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.healthcheck.Health;
-import java.util.HashMap;
-import io.millrace.proxy.net.transfer.TransferSink;
-import java.util.ArrayList;
-import io.millrace.healthcheck.name.KnownName;
 import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.healthcheck.outlier.Decision;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /** Passes on the verdicts, ejections and failbacks of the pools, and the addresses of host names. */
 @NullMarked

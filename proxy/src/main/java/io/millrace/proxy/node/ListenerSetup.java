@@ -69,7 +69,9 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
         boolean byName = listener.protocol() == Protocol.TLS || listener.protocol() == Protocol.TLS_PASSTHROUGH;
         return byName
                 ? new ServerNames(RouteTables.of(
-                        listener, route -> route(route.label(), route.pool(), told.tallies().of(listener, route))))
+                        listener,
+                        route -> route(
+                                route.label(), route.pool(), told.tallies().of(listener, route))))
                 : null;
     }
 

@@ -454,7 +454,8 @@ public final class Node {
     private void joinCluster(Config config, TlsSetup setup, Consumer<Node> waits) throws ConfigChangeException {
         try {
             cluster = inheritance.waiting()
-                    ? ClusterUpgrade.prepare(config, setup, workers.all(), decisions.store().shared(), inheritance)
+                    ? ClusterUpgrade.prepare(
+                            config, setup, workers.all(), decisions.store().shared(), inheritance)
                     : NodeCluster.startOrNull(config, setup.cluster(), workers.all());
         } catch (EngineException | IOException e) {
             throw new ConfigChangeException(e.getMessage());

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.net.transfer.Inheritance;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.AccessLogConfig;
@@ -11,6 +10,7 @@ import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -197,7 +197,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     /** Threading: any thread but a worker. */
     List<SampledRequest> recentRequests() {
         Queue<SampledRequest> requests = new ConcurrentLinkedQueue<>();
-        workers.onEach(worker -> requests.addAll(httpWorkers.get(worker.index()).sample().recent(worker.nowNanos())));
+        workers.onEach(worker ->
+                requests.addAll(httpWorkers.get(worker.index()).sample().recent(worker.nowNanos())));
         return List.copyOf(requests);
     }
 
@@ -245,7 +246,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         for (int left = body.readInt(); left > 0; left--) {
             taken.add(body.readUTF());
         }
-        moving = sockets().stream().filter(socket -> taken.contains(socket.key())).toList();
+        moving = sockets().stream()
+                .filter(socket -> taken.contains(socket.key()))
+                .toList();
         return true;
     }
 

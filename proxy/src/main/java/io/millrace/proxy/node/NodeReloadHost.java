@@ -1,21 +1,21 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.event.Cause;
+import io.millrace.healthcheck.event.Change;
+import io.millrace.healthcheck.event.Times;
+import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.pool.PoolMemory;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.netty.channel.EventLoop;
-import java.util.function.Supplier;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.List;
 import java.util.Map;
-import io.millrace.healthcheck.event.Times;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.healthcheck.event.Cause;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.config.Config;
-import java.util.concurrent.TimeUnit;
-import io.millrace.healthcheck.event.Change;
-import io.millrace.healthcheck.event.Transition.Kind;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A running node, as {@link Reloads} uses it. Its timers on the health loop end with the node. */
 @NullMarked
@@ -63,8 +63,8 @@ final class NodeReloadHost implements ReloadHost {
 
     @Override
     public void record(Kind kind, String before, String after, String cause) {
-        Change change =
-                new Change(kind, "node:config", "node:config", before, after, List.of(Cause.seen(cause)), Times.UNKNOWN);
+        Change change = new Change(
+                kind, "node:config", "node:config", before, after, List.of(Cause.seen(cause)), Times.UNKNOWN);
         healthLoop.execute(() -> node.health().journal().record(change, NanoClock.now()));
     }
 

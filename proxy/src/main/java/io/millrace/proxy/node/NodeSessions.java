@@ -98,7 +98,9 @@ final class NodeSessions implements NodePart<Sessions> {
                 own = ReplicaThread.alone(Settings.alone(new Member(node, Seeds.next())));
                 thread = own;
             }
-            secret = clusterOrNull != null ? clusterOrNull.secret() : inherited != null ? inherited : HashSecret.random();
+            secret = clusterOrNull != null
+                    ? clusterOrNull.secret()
+                    : inherited != null ? inherited : HashSecret.random();
             tables = new PoolTables(thread.replica(), workers, secret, NanoClock::now);
         }
         thread.tables(shapes);

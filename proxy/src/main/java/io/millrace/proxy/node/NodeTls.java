@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.ConfigChangeException;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

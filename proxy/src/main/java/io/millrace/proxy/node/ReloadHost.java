@@ -1,10 +1,10 @@
 package io.millrace.proxy.node;
 
-import java.util.function.Supplier;
+import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.config.Config;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.healthcheck.event.Transition.Kind;
 
 /** What {@link Reloads} needs of its node, besides the swap of the configuration. */
 @NullMarked

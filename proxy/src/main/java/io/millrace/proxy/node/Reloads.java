@@ -1,36 +1,36 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.config.Config;
-import io.millrace.proxy.control.report.Words;
-import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.config.ConfigProblem;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.control.report.ReloadResult;
-import io.millrace.proxy.control.client.Problems;
-import java.time.Duration;
-import java.util.Map;
-import io.millrace.proxy.control.Registration;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.net.loop.Seeds;
-import io.millrace.proxy.config.ConfigReader;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.millrace.proxy.control.ConfigChangeException;
-import java.util.Objects;
-import io.millrace.proxy.control.report.ReloadStatus;
-import java.util.List;
-import org.slf4j.Logger;
-import io.millrace.proxy.control.report.GuardReport;
-import java.util.stream.Stream;
-import java.util.concurrent.ScheduledExecutorService;
-import io.millrace.proxy.config.GuardConfig;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigProblem;
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.GuardConfig;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.client.Problems;
+import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
+import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.ReloadResult.Outcome;
+import io.millrace.proxy.control.report.ReloadStatus;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.net.loop.WallClock;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The way from a changed file to a running configuration, and back to the previous one. Whatever is wrong with the new
@@ -99,7 +99,8 @@ public final class Reloads {
             results.put(outcome, counter("millrace.reload", "Configuration reloads by result", outcome, meters));
         }
         for (GuardState end : EnumSet.complementOf(EnumSet.of(GuardState.WATCHING))) {
-            guards.put(end, counter("millrace.reload.guards", "Guarded reloads by how their window ended", end, meters));
+            guards.put(
+                    end, counter("millrace.reload.guards", "Guarded reloads by how their window ended", end, meters));
         }
         rollbacks = Counter.builder("millrace.reload.rollbacks")
                 .description("Returns to the previous configuration, by a guard or by hand")
@@ -276,7 +277,10 @@ public final class Reloads {
             guard = verdict;
             host.schedule(() -> look(watched), LOOK_NANOS);
         } else if (verdict.state() == GuardState.KEPT) {
-            LOG.info("the reload stays: {} of {} requests and connections failed", verdict.failures(), verdict.requests());
+            LOG.info(
+                    "the reload stays: {} of {} requests and connections failed",
+                    verdict.failures(),
+                    verdict.requests());
             close(verdict);
         } else {
             ReloadResult result = undo(Kind.RELOAD_REVERTED, verdict.detail());
@@ -319,7 +323,8 @@ public final class Reloads {
         Previous target = previous;
         String from = running.text().sha256().substring(0, SHORT_HASH);
         String to = target.read().text().sha256().substring(0, SHORT_HASH);
-        ReloadResult result = attempt(target.read(), config -> target.checkpoint().restore(config, swap));
+        ReloadResult result =
+                attempt(target.read(), config -> target.checkpoint().restore(config, swap));
         if (result.outcome() == Outcome.OK) {
             replacePrevious(null);
             undone = (kind == Kind.RELOAD_REVERTED ? "the reload was reverted, " : "rolled back ") + cause;

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import org.jspecify.annotations.Nullable;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the route table of a listener, for the data path and for {@code check --explain}. */
 @NullMarked

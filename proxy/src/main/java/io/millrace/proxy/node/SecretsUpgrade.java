@@ -1,18 +1,18 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.backend.session.Secrets;
+import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.backend.session.Secrets;
-import java.nio.ByteBuffer;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.Map;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.net.tls.ServerTls;
-import java.io.DataInputStream;
 
 /** Passes on the secrets that exist only in memory: the TLS ticket keys, and the secret of affinity cookies without a file. */
 @NullMarked
@@ -43,7 +43,8 @@ final class SecretsUpgrade implements UpgradePart {
 
     @Override
     public void copy(TransferSink successor) throws IOException {
-        for (Map.Entry<String, ServerTls> listener : snapshot.get().tls().listeners().entrySet()) {
+        for (Map.Entry<String, ServerTls> listener :
+                snapshot.get().tls().listeners().entrySet()) {
             successor.send(TransferMessage.of(TICKET_KEYS, out -> {
                 out.writeUTF(listener.getKey());
                 listener.getValue().writeTicketKeys(out);

@@ -1,16 +1,16 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.session.HashSecret;
-import java.nio.ByteBuffer;
-import io.millrace.proxy.net.transfer.TransferSink;
-import java.io.IOException;
-import io.millrace.sessionsync.replicate.SessionTransfer;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
-import java.io.DataOutputStream;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.sessionsync.replicate.SessionTransfer;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /** Passes on the session tables, and then the sessions that the draining connections of the old process still make. */
 @NullMarked

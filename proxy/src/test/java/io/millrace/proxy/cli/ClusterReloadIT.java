@@ -8,24 +8,24 @@ import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static io.millrace.proxy.control.admin.TwoZones.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.control.admin.AdminNode;
-import java.util.ArrayList;
-import io.millrace.proxy.testing.TestTransport;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.IntStream;
-import io.millrace.proxy.testing.ReservedPort;
-import io.millrace.proxy.testing.RecordingBackend;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.util.List;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
-import org.junit.jupiter.api.io.TempDir;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.TestTransport;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes reload one at a time. */
 @Tag("lab")
@@ -39,8 +39,8 @@ class ClusterReloadIT {
     @AutoClose
     private final RecordingBackend next = RecordingBackend.start(BackendScript.ok("new"));
 
-    private final List<String> peers =
-            List.of("127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next());
+    private final List<String> peers = List.of(
+            "127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next());
     private final List<AdminNode> nodes = new ArrayList<>();
 
     ClusterReloadIT() throws IOException {}
@@ -63,7 +63,16 @@ class ClusterReloadIT {
     }
 
     private void awaitPeers(int count) {
-        Await.until("all are heard", () -> nodes.get(0).node().decisions().store().shared().confirmations(List.of()).size() == count);
+        Await.until(
+                "all are heard",
+                () -> nodes.get(0)
+                                .node()
+                                .decisions()
+                                .store()
+                                .shared()
+                                .confirmations(List.of())
+                                .size()
+                        == count);
     }
 
     @AfterEach

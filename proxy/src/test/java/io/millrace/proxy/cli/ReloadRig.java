@@ -2,14 +2,14 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.control.admin.AdminNode;
-import java.io.UncheckedIOException;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
-import java.time.Duration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** What the tests of reloads do as operator and as client. */
@@ -20,7 +20,8 @@ final class ReloadRig {
     static String ctl(AdminNode node, int exitCode, String arguments) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        String line = "ctl " + arguments + " --address 127.0.0.1:" + node.admin().address().getPort();
+        String line = "ctl " + arguments + " --address 127.0.0.1:"
+                + node.admin().address().getPort();
         assertThat(Commands.execute(writer, writer, line.split(" ", -1)))
                 .as("%s", output)
                 .isEqualTo(exitCode);

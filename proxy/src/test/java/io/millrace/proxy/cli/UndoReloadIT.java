@@ -8,28 +8,28 @@ import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static io.millrace.proxy.control.admin.TwoZones.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.RawClient;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.IntStream;
-import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.RecordingBackend;
-import java.net.SocketException;
-import org.junit.jupiter.api.Test;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.IOException;
-import java.util.List;
-import io.millrace.proxy.testing.BackendScript;
-import java.net.InetSocketAddress;
 import java.io.OutputStream;
-import org.junit.jupiter.api.io.TempDir;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
-import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -103,7 +103,10 @@ class UndoReloadIT {
                         "listener db: 127.0.0.1:0 would be closed")
                 .doesNotContain("secret");
 
-        assertThat(node.change("/reload/preview", "{}").at("/sessions/0/sessions").asInt()).isEqualTo(10);
+        assertThat(node.change("/reload/preview", "{}")
+                        .at("/sessions/0/sessions")
+                        .asInt())
+                .isEqualTo(10);
         assertThat(node.json("/events")).isEqualTo(events);
         assertThat(node.json("/status").has("lastReload")).isFalse();
         assertThat(get(node, "/img", 0)).isEqualTo("one");
@@ -155,14 +158,16 @@ class UndoReloadIT {
 
         for (int i = 0; i < 10; i++) {
             try (RawClient client = RawClient.connect(address)) {
-                client.send("GET /img HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n").drainTo(OutputStream.nullOutputStream());
+                client.send("GET /img HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+                        .drainTo(OutputStream.nullOutputStream());
             } catch (SocketException reset) {
                 // That is how a TCP listener fails.
             }
         }
 
         awaitValue(node, "/reload/status", "/guard/state", "reverted");
-        assertThat(read(node, "/reload/status", "/guard/detail").asText()).startsWith("listener " + listener + ": 10 of 10");
+        assertThat(read(node, "/reload/status", "/guard/detail").asText())
+                .startsWith("listener " + listener + ": 10 of 10");
         assertThat(get(node, "/img", 0)).isEqualTo("one");
     }
 
@@ -175,7 +180,8 @@ class UndoReloadIT {
 
         for (int i = 0; i < 10; i++) {
             long before = broken.receivedBytes();
-            try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
+            try (RawClient client =
+                    RawClient.connect(node.node().addresses("web").get(0))) {
                 client.send("GET /img HTTP/1.1\r\nHost: a\r\n\r\n");
                 Await.until("the backend has the request", () -> broken.receivedBytes() > before);
                 client.reset();
@@ -245,7 +251,8 @@ class UndoReloadIT {
         ctl(node, 0, "rollback");
 
         assertThat(get(node, "/up", 0)).isEqualTo("two");
-        assertThat(read(node, "/pools/extra", "/zones/0/endpoints/0/health").asText()).isEqualTo("down");
+        assertThat(read(node, "/pools/extra", "/zones/0/endpoints/0/health").asText())
+                .isEqualTo("down");
     }
 
     @Test
@@ -253,7 +260,8 @@ class UndoReloadIT {
         Certificates.write(directory, "old", Certificates.ecdsa("a"));
         Certificates.write(directory, "new", Certificates.ecdsa("a"));
         String secure = text.replace(
-                "protocol: http\n", "protocol: https\n    tls: { certificates: [ { certificate: old.pem, key: old.key } ] }\n");
+                "protocol: http\n",
+                "protocol: https\n    tls: { certificates: [ { certificate: old.pem, key: old.key } ] }\n");
         node = AdminNode.start(directory, secure);
         node.edit(secure.replace("old.", "new."));
         ctl(node, 0, "reload");

@@ -1,13 +1,12 @@
 package io.millrace.proxy.control;
 
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.ArrayList;
-import java.time.Instant;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 final class StateMessageTest {
 

@@ -3,11 +3,11 @@ package io.millrace.proxy.lab;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.util.Optional;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A Debian root with systemd as process 1, in namespaces of its own and with no route out.
@@ -61,8 +61,11 @@ final class BootedDebian implements AutoCloseable {
                 .through("unshare", "--mount", "--net", "--ipc", "--uts", "--cgroup", "--pid", "--kill-child")
                 .start(BOOT, root.directory());
         try {
-            Poll.until(() -> "systemd: " + namespaces.lines(), () -> init().filter(pid ->
-                    Files.exists(Path.of("/proc/" + pid + "/root/run/systemd/journal/stdout"))).isPresent());
+            Poll.until(
+                    () -> "systemd: " + namespaces.lines(),
+                    () -> init().filter(
+                                    pid -> Files.exists(Path.of("/proc/" + pid + "/root/run/systemd/journal/stdout")))
+                            .isPresent());
         } catch (AssertionError notStarted) {
             close();
             throw notStarted;
@@ -89,7 +92,9 @@ final class BootedDebian implements AutoCloseable {
         init().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
         namespaces.close();
         try (Stream<Path> files = Files.walk(group)) {
-            for (Path each : files.filter(Files::isDirectory).sorted(Comparator.reverseOrder()).toList()) {
+            for (Path each : files.filter(Files::isDirectory)
+                    .sorted(Comparator.reverseOrder())
+                    .toList()) {
                 Poll.until(() -> "the removal of " + each, each.toFile()::delete);
             }
         }

@@ -2,19 +2,19 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.cli.demo.FreePorts;
-import io.millrace.proxy.testing.RecordingBackend;
-import java.util.List;
-import org.junit.jupiter.api.Test;
+import io.millrace.proxy.node.Versions;
+import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Certificates;
-import org.junit.jupiter.api.Tag;
+import io.millrace.proxy.testing.RecordingBackend;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,11 +69,13 @@ final class BundledJavaIT {
 
             // Whatever the old process loads only for an upgrade must come from files that it has open.
             Shell.HOST.run("rm -r \"$1\"", root.file("/opt/old"));
-            long successor = UpgradeOutput.successorOf(a.pid(), machine.run("/opt/new/bin/millrace upgrade /tmp/a.yaml"));
+            long successor =
+                    UpgradeOutput.successorOf(a.pid(), machine.run("/opt/new/bin/millrace upgrade /tmp/a.yaml"));
             ProcessHandle process = ProcessHandle.of(successor).orElseThrow();
             try {
                 assertThat(a.awaitExit()).isZero();
-                assertThat(Files.readSymbolicLink(Path.of("/proc/" + successor + "/exe")).toString())
+                assertThat(Files.readSymbolicLink(Path.of("/proc/" + successor + "/exe"))
+                                .toString())
                         .endsWith("/opt/new/runtime/bin/java");
                 assertServesInACluster(first, second);
                 assertThat(root.file("/tmp/a.log")).content().doesNotContain("ERROR", "Exception", "NoClassDefFound");
@@ -84,7 +86,8 @@ final class BundledJavaIT {
     }
 
     private void install() throws Exception {
-        assertThat(root.shell().run("find / -xdev -name java -type f -o -name libjvm.so")).isEmpty();
+        assertThat(root.shell().run("find / -xdev -name java -type f -o -name libjvm.so"))
+                .isEmpty();
         String bundle = Shell.HOST.run(
                 "\"$1/packaging/bundle-java\" \"$2\" \"$3\" | tail -n 1",
                 Packages.CHECKOUT,
@@ -97,13 +100,28 @@ final class BundledJavaIT {
         assertThat(machine.run("/opt/new/bin/millrace version").lines()).containsExactlyElementsOf(Versions.lines());
     }
 
-    private ChildProcess start(String name, String home, Ports own, Ports seed, RecordingBackend backend) throws Exception {
+    private ChildProcess start(String name, String home, Ports own, Ports seed, RecordingBackend backend)
+            throws Exception {
         Path files = root.file("/tmp");
-        Certificates.PemFiles pem = Certificates.write(files, name, Certificates.serverBuilder(Algorithm.ecp256, name)
-                .addExtendedKeyUsageClientAuth().buildIssuedBy(Certificates.authority()));
+        Certificates.PemFiles pem = Certificates.write(
+                files,
+                name,
+                Certificates.serverBuilder(Algorithm.ecp256, name)
+                        .addExtendedKeyUsageClientAuth()
+                        .buildIssuedBy(Certificates.authority()));
         Path ca = Certificates.writeAuthority(files, "ca", Certificates.authority());
-        root.write("/tmp/" + name + ".yaml", NODE.formatted(name, own.admin(), own.web(), own.cluster(), seed.cluster(),
-                pem.chain().getFileName(), pem.key().getFileName(), ca.getFileName(), backend.address()));
+        root.write(
+                "/tmp/" + name + ".yaml",
+                NODE.formatted(
+                        name,
+                        own.admin(),
+                        own.web(),
+                        own.cluster(),
+                        seed.cluster(),
+                        pem.chain().getFileName(),
+                        pem.key().getFileName(),
+                        ca.getFileName(),
+                        backend.address()));
         return machine.start("exec \"/opt/$1/bin/millrace\" run \"/tmp/$2.yaml\" >\"/tmp/$2.log\" 2>&1", home, name);
     }
 
@@ -114,7 +132,8 @@ final class BundledJavaIT {
                     curl -sSfk --noproxy '*' -m 60 --retry 30 --retry-delay 1 --retry-connrefused -w ' HTTP/%{http_version}' "https://127.0.0.1:$2/"
                     """, node.admin(), node.web());
             assertThat(joined.output()).as(machine.run("cat /tmp/*.log")).endsWith("hello HTTP/2");
-            assertThat(machine.run("/opt/new/bin/millrace ctl pools --address \"127.0.0.1:$1\"", node.admin())).contains("app");
+            assertThat(machine.run("/opt/new/bin/millrace ctl pools --address \"127.0.0.1:$1\"", node.admin()))
+                    .contains("app");
         }
     }
 }

@@ -2,9 +2,9 @@ package io.millrace.proxy.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
+import java.io.IOException;
 
 /** One session of the {@code psql} program, which ends at the first error and never reconnects. */
 final class PsqlProcess implements AutoCloseable {

@@ -2,14 +2,14 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import io.millrace.proxy.testing.Certificates;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,7 +82,9 @@ final class SystemdUpgradeIT {
     }
 
     private void configure(String transport) throws IOException {
-        root.write(CONFIG, NODE.formatted(transport, pem.chain().getFileName(), pem.key().getFileName()));
+        root.write(
+                CONFIG,
+                NODE.formatted(transport, pem.chain().getFileName(), pem.key().getFileName()));
     }
 
     private void keepAConnectionThroughUpdates() throws Exception {

@@ -3,30 +3,30 @@ package io.millrace.proxy.lab;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.List;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.testing.WebSocketEcho;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.io.IOException;
-import io.millrace.proxy.testing.RawClient;
-import io.millrace.proxy.testing.ChatClient;
-import java.util.stream.Stream;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.ChatClient;
 import io.millrace.proxy.testing.DnsClient;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.WebSocketEcho;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Upgrades a node again and again while clients of every kind use it. It needs network and PID namespaces of its own.
@@ -92,9 +92,11 @@ final class UpgradeRounds {
                     file, CONFIG.formatted(pem.chain(), pem.key(), nginx.address(), echo.address(), database.port()));
             startNode();
             try (PsqlProcess psql = new PsqlProcess(5432);
-                    ChatClient chat = ChatClient.open(HttpClient.newHttpClient(), URI.create("ws://127.0.0.1:8080/chat"))) {
+                    ChatClient chat =
+                            ChatClient.open(HttpClient.newHttpClient(), URI.create("ws://127.0.0.1:8080/chat"))) {
                 // The sequence exists only in this session, and counts each statement that arrives.
-                assertThat(psql.query("create temporary sequence seen; select 0")).isEqualTo("0");
+                assertThat(psql.query("create temporary sequence seen; select 0"))
+                        .isEqualTo("0");
                 List<String> before = descriptors();
                 upgradeUnderLoad(rounds, psql, chat);
 
@@ -130,12 +132,21 @@ final class UpgradeRounds {
         DnsClient dns = new DnsClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), 5300));
         try (ChildProcess wrk = Shell.HOST.start(
                         "exec \"$1\" -t1 -c16 -d900s --timeout 60s http://127.0.0.1:8080/text", Programs.wrk());
-                RepeatingClient statements = new RepeatingClient("psql", PAUSE, number ->
-                        assertThat(psql.query("select nextval('seen')")).isEqualTo(Long.toString(number)));
-                RepeatingClient messages = new RepeatingClient("WebSocket", PAUSE, number ->
-                        assertThat(chat.text("m" + number, true).next().text()).isEqualTo("m" + number));
-                RepeatingClient queries = new RepeatingClient("DNS", PAUSE, number ->
-                        assertThat(dns.resolve("www.gtm.example")).containsExactly("192.0.2.1"));
+                RepeatingClient statements = new RepeatingClient(
+                        "psql",
+                        PAUSE,
+                        number ->
+                                assertThat(psql.query("select nextval('seen')")).isEqualTo(Long.toString(number)));
+                RepeatingClient messages = new RepeatingClient(
+                        "WebSocket",
+                        PAUSE,
+                        number -> assertThat(
+                                        chat.text("m" + number, true).next().text())
+                                .isEqualTo("m" + number));
+                RepeatingClient queries = new RepeatingClient(
+                        "DNS",
+                        PAUSE,
+                        number -> assertThat(dns.resolve("www.gtm.example")).containsExactly("192.0.2.1"));
                 RepeatingClient connections = new RepeatingClient("new connections", PAUSE, number -> {
                     assertThat(get(8080, "/text")).isEqualTo(200);
                     assertThat(get(9900, "/ready")).isEqualTo(200);
@@ -169,7 +180,9 @@ final class UpgradeRounds {
     private void upgrade() throws Exception {
         node = UpgradeOutput.successorOf(node, Shell.HOST.run("\"$1\" upgrade \"$2\" --drain 10m", LAUNCHER, file));
         // Long before the deadline, so no connection was cut to get here.
-        Poll.until(() -> "only process " + node + " of " + nodeProcesses(), () -> nodeProcesses().equals(List.of(node)));
+        Poll.until(
+                () -> "only process " + node + " of " + nodeProcesses(),
+                () -> nodeProcesses().equals(List.of(node)));
     }
 
     /** Each connection sends all its requests at once, since h2load does not reconnect after a GOAWAY. */
@@ -181,7 +194,9 @@ final class UpgradeRounds {
     /** HTTP/2 connections that are busy until the old process ends them. */
     private static ChildProcess startLastingHttp2() throws IOException {
         ChildProcess h2load = Shell.HOST.start(
-                "exec \"$1\" -c\"$2\" -n100000000 --rps 100 https://127.0.0.1:8443/text", Programs.h2load(), LASTING_CONNECTIONS);
+                "exec \"$1\" -c\"$2\" -n100000000 --rps 100 https://127.0.0.1:8443/text",
+                Programs.h2load(),
+                LASTING_CONNECTIONS);
         h2load.awaitLine(line -> line.contains("Application protocol: h2"));
         return h2load;
     }
@@ -194,7 +209,10 @@ final class UpgradeRounds {
         assertThat(report).contains(" 0 4xx, 0 5xx");
         // h2load counts a request as started when it queues it, and drops it unsent if a GOAWAY comes first.
         long started = Long.parseLong(totals.group(1));
-        assertThat(Long.parseLong(totals.group(2))).as(report).isPositive().isGreaterThanOrEqualTo(started - LASTING_CONNECTIONS);
+        assertThat(Long.parseLong(totals.group(2)))
+                .as(report)
+                .isPositive()
+                .isGreaterThanOrEqualTo(started - LASTING_CONNECTIONS);
     }
 
     private static void assertNothingFailed(ChildProcess wrk) throws Exception {
@@ -207,7 +225,8 @@ final class UpgradeRounds {
 
     private static int get(int port, String path) throws IOException {
         try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
-            int status = client.exchange("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").status();
+            int status = client.exchange("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+                    .status();
             client.ending();
             return status;
         }
@@ -222,7 +241,10 @@ final class UpgradeRounds {
 
     /** The fewest in several readings, so that a health check or a file that is being read does not count. */
     private List<String> descriptors() {
-        return Stream.generate(this::readDescriptors).limit(50).min(Comparator.comparingInt(List::size)).orElseThrow();
+        return Stream.generate(this::readDescriptors)
+                .limit(50)
+                .min(Comparator.comparingInt(List::size))
+                .orElseThrow();
     }
 
     private List<String> readDescriptors() {

@@ -2,30 +2,30 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.net.InetAddress;
-import io.millrace.proxy.testing.DnsClient;
-import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.ReservedPort;
-import java.net.InetSocketAddress;
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.testing.NotOn;
-import io.millrace.proxy.testing.GtmSetup;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.testing.Background;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.DnsClient;
+import io.millrace.proxy.testing.GtmSetup;
+import io.millrace.proxy.testing.NotOn;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.TestNode;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.net.Socket;
-import java.util.concurrent.Future;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -36,7 +36,9 @@ import org.xbill.DNS.Type;
 @Tag("lab")
 @Timeout(60)
 @ExtendWith(CleanState.class)
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "an upgrade needs epoll")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "an upgrade needs epoll")
 class DnsUpgradeIT {
 
     @RegisterExtension
@@ -65,7 +67,10 @@ class DnsUpgradeIT {
 
     private static String answerOn(Socket tcp) throws IOException {
         DataInputStream in = new DataInputStream(tcp.getInputStream());
-        return new Message(in.readNBytes(in.readUnsignedShort())).getSection(Section.ANSWER).get(0).rdataToString();
+        return new Message(in.readNBytes(in.readUnsignedShort()))
+                .getSection(Section.ANSWER)
+                .get(0)
+                .rdataToString();
     }
 
     /** Enough queries to reach every socket. */
@@ -79,7 +84,12 @@ class DnsUpgradeIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"127.0.0.1, 3, 127.0.0.1, 1", "0.0.0.0, 1, 0.0.0.0, 3", "0.0.0.0, 1, 127.0.0.1, 1", "127.0.0.1, 1, 0.0.0.0, 1"})
+    @CsvSource({
+        "127.0.0.1, 3, 127.0.0.1, 1",
+        "0.0.0.0, 1, 0.0.0.0, 3",
+        "0.0.0.0, 1, 127.0.0.1, 1",
+        "127.0.0.1, 1, 0.0.0.0, 1"
+    })
     void theOldNodeAnswersUntilASuccessorServes(String before, int workers, String after, int nextWorkers)
             throws Exception {
         int port = ReservedPort.next();
@@ -104,7 +114,8 @@ class DnsUpgradeIT {
         Node old = nodes.start(config(2, "127.0.0.1:0", "east"));
         DnsClient client = GtmSetup.client(old);
         try (Background background = new Background();
-                Socket tcp = new Socket(client.server().getAddress(), client.server().getPort())) {
+                Socket tcp =
+                        new Socket(client.server().getAddress(), client.server().getPort())) {
             InProcessUpgrade upgrade = nodes.begin(old, config(2, "127.0.0.1:0", "west"));
             assertThat(askOver(tcp)).isEqualTo(GtmSetup.EAST);
             byte[] query = query();

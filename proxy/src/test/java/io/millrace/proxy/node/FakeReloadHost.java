@@ -1,12 +1,12 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.config.Config;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.Map;
-import java.util.List;
-import io.millrace.healthcheck.event.Transition.Kind;
 
 /** A node for {@link Reloads} with one listener, whose clock and counts are moved by hand. */
 final class FakeReloadHost implements ReloadHost {

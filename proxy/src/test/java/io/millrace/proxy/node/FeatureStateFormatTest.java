@@ -3,17 +3,17 @@ package io.millrace.proxy.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.gtm.manager.SavedTraffic;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** The names in the features' upgrade messages, which later releases must go on reading. */
 final class FeatureStateFormatTest {
@@ -42,7 +42,8 @@ final class FeatureStateFormatTest {
         if (type instanceof ParameterizedType generic) {
             Stream.of(generic.getActualTypeArguments()).forEach(argument -> collect(path, argument, seen));
         } else if (type instanceof Class<?> plain && plain.isEnum()) {
-            Stream.of(plain.getEnumConstants()).forEach(constant -> names.add(path + "=" + ((Enum<?>) constant).name()));
+            Stream.of(plain.getEnumConstants())
+                    .forEach(constant -> names.add(path + "=" + ((Enum<?>) constant).name()));
         } else if (type instanceof Class<?> plain && plain.isRecord() && seen.add(plain)) {
             for (RecordComponent component : plain.getRecordComponents()) {
                 names.add(path + "." + component.getName());

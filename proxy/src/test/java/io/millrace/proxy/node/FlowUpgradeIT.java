@@ -2,41 +2,43 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import io.millrace.proxy.testing.UdpBackend;
-import java.time.Duration;
-import java.net.InetAddress;
-import java.util.List;
-import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.ReservedPort;
-import io.millrace.proxy.testing.UdpClient;
-import java.net.InetSocketAddress;
-import java.util.LinkedHashMap;
-import io.millrace.proxy.testing.TestNode;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.config.Config;
-import java.io.IOException;
-import java.util.Map;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.NotOn;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.UdpBackend;
+import io.millrace.proxy.testing.UdpClient;
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** UDP listeners and their flows in an upgrade. */
 @Timeout(60)
 @ExtendWith(CleanState.class)
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "an upgrade needs epoll")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "an upgrade needs epoll")
 class FlowUpgradeIT {
 
     @RegisterExtension
@@ -165,8 +167,12 @@ class FlowUpgradeIT {
 
         sendAll();
         expect(responses);
-        assertThat(node.meters().get("millrace.link.connections").gauge().value()).isEqualTo(3);
-        assertThat(node.sessions().get("app").stream().mapToLong(table -> table.size()).sum()).isEqualTo(3);
+        assertThat(node.meters().get("millrace.link.connections").gauge().value())
+                .isEqualTo(3);
+        assertThat(node.sessions().get("app").stream()
+                        .mapToLong(table -> table.size())
+                        .sum())
+                .isEqualTo(3);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.millrace.proxy.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import java.util.SplittableRandom;
-import java.util.Map;
-import java.util.List;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class GuardRuleTest {
     private static final int SEEDS = 300;
@@ -100,7 +100,9 @@ final class GuardRuleTest {
         Map<String, FailureCount> before = Map.of("web", healthy, "db", new FailureCount(20, 20));
         FailureCount more = new FailureCount(5_000, 5_000);
 
-        assertThat(GuardRule.reasonToRevert(before, Map.of("web", healthy, "db", more), 0.05)).isNull();
-        assertThat(GuardRule.reasonToRevert(before, Map.of("web", healthy, "sql", more), 0.05)).isNull();
+        assertThat(GuardRule.reasonToRevert(before, Map.of("web", healthy, "db", more), 0.05))
+                .isNull();
+        assertThat(GuardRule.reasonToRevert(before, Map.of("web", healthy, "sql", more), 0.05))
+                .isNull();
     }
 }

@@ -2,19 +2,19 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.Config;
-import java.time.Duration;
-import io.millrace.proxy.config.ConfigReader;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
 import io.millrace.proxy.control.report.ReloadResult.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class GuardedReloadsTest {
     private static final Duration WINDOW = Duration.ofSeconds(30);
@@ -65,7 +65,10 @@ final class GuardedReloadsTest {
     }
 
     private double guards(String result) {
-        return meters.get("millrace.reload.guards").tag("result", result).counter().count();
+        return meters.get("millrace.reload.guards")
+                .tag("result", result)
+                .counter()
+                .count();
     }
 
     @Test

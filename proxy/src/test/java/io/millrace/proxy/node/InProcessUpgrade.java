@@ -1,21 +1,21 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.List;
-import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.io.IOException;
 import io.millrace.proxy.config.Config;
-import java.util.ArrayList;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Takes two nodes of one JVM through the steps of an upgrade, one step at a time, over a real Unix socket. */
@@ -87,8 +87,8 @@ public final class InProcessUpgrade implements AutoCloseable {
     }
 
     private List<TransferMessage> transfer(Node from, Step step) throws IOException {
-        CompletableFuture<List<TransferMessage>> received = CompletableFuture.supplyAsync(
-                this::receiveStep, task -> new Thread(task, "successor").start());
+        CompletableFuture<List<TransferMessage>> received =
+                CompletableFuture.supplyAsync(this::receiveStep, task -> new Thread(task, "successor").start());
         for (UpgradePart part : from.upgradeParts()) {
             step.run(part, sending);
         }

@@ -3,35 +3,37 @@ package io.millrace.proxy.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.ReservedPort;
-import io.millrace.proxy.testing.TestNode;
-import java.util.ArrayList;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import io.millrace.proxy.testing.OpenDescriptors;
-import java.io.IOException;
-import io.millrace.proxy.testing.NotOn;
-import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.RawClient;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.NotOn;
+import io.millrace.proxy.testing.OpenDescriptors;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.TestNode;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.StandardSocketOptions;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The listening sockets of TCP listeners in an upgrade. */
 @Timeout(60)
 @ExtendWith(CleanState.class)
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "an upgrade needs epoll")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "an upgrade needs epoll")
 class ListenerUpgradeIT {
 
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
@@ -114,7 +116,8 @@ class ListenerUpgradeIT {
         int port = ReservedPort.next();
         Node old = nodes.start(config(1, "127.0.0.1:" + port, "old"));
         try (ServerSocket other = new ServerSocket()) {
-            other.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), port));
+            other.setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                    .bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), port));
             assertThatThrownBy(() -> nodes.begin(old, config(1, "127.0.0.2:" + port, "new")))
                     .hasMessageContaining("in use by another program");
         }

@@ -4,55 +4,57 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.NotOn;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.testing.ReservedPort;
-import io.millrace.proxy.testing.RecordingBackend;
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import io.millrace.proxy.testing.Http2Client;
-import java.util.Random;
-import io.millrace.proxy.testing.Answers;
-import io.millrace.proxy.testing.SwitchableCheck;
-import java.time.Duration;
-import io.millrace.proxy.testing.WireRequest;
-import io.millrace.proxy.testing.TestNode;
-import java.util.List;
-import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
-import io.millrace.proxy.testing.TunnelWay;
-import io.millrace.proxy.testing.Payload;
-import io.millrace.proxy.testing.ExpectedLog;
-import io.millrace.proxy.testing.RawClient;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.net.loop.ConnectionOrder;
-import io.millrace.proxy.testing.TlsClients;
-import io.millrace.proxy.net.loop.ConnectionStatus;
-import java.io.UncheckedIOException;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import io.millrace.proxy.testing.Setup;
-import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.WireResponse;
-import io.millrace.proxy.net.transfer.TransferSink;
 import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.net.loop.ConnectionOrder;
+import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
+import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.testing.NotOn;
+import io.millrace.proxy.testing.Payload;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.Setup;
+import io.millrace.proxy.testing.SwitchableCheck;
+import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.TlsClients;
+import io.millrace.proxy.testing.TunnelWay;
+import io.millrace.proxy.testing.WireRequest;
+import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.extension.ExtendWith;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of open connections in an upgrade. */
 @ExtendWith(CleanState.class)
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "an upgrade needs epoll")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "an upgrade needs epoll")
 class MovedConnectionsIT {
 
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
@@ -149,7 +151,9 @@ class MovedConnectionsIT {
     }
 
     private double gauge(String name) {
-        return node.meters().get(name).gauges().stream().mapToDouble(Gauge::value).sum();
+        return node.meters().get(name).gauges().stream()
+                .mapToDouble(Gauge::value)
+                .sum();
     }
 
     private String accessLog(String format) {
@@ -206,12 +210,15 @@ class MovedConnectionsIT {
         })));
         RawClient client = closing(RawClient.connect(address(), 64 * 1024)).halfClose();
         AtomicLong seen = new AtomicLong();
-        Await.until("the backend is blocked", () -> written.get() > 1 << 20 && seen.getAndSet(written.get()) == written.get());
+        Await.until(
+                "the backend is blocked",
+                () -> written.get() > 1 << 20 && seen.getAndSet(written.get()) == written.get());
 
         upgrade(text);
         upgrade(text);
 
-        assertThat(Payload.checksum(client.reader().stream(), download.length())).isEqualTo(download.checksum());
+        assertThat(Payload.checksum(client.reader().stream(), download.length()))
+                .isEqualTo(download.checksum());
         assertThat(client.ending()).isEqualTo(Ending.FIN);
     }
 
@@ -273,9 +280,11 @@ class MovedConnectionsIT {
             clients.add(echo(connect()));
         }
 
-        upgrade(Setup.tcp(List.of(), List.of("limits: { per-endpoint: 1 }"), address) + "limits: { connections: 41 }\n");
+        upgrade(Setup.tcp(List.of(), List.of("limits: { per-endpoint: 1 }"), address)
+                + "limits: { connections: 41 }\n");
 
-        for (String name : List.of("connections.open", "listener.connections.open", "endpoint.connections.open", "endpoint.in.flight")) {
+        for (String name : List.of(
+                "connections.open", "listener.connections.open", "endpoint.connections.open", "endpoint.in.flight")) {
             assertThat(gauge("millrace." + name)).as(name).isEqualTo(40);
         }
         RawClient queued = connect();
@@ -287,7 +296,9 @@ class MovedConnectionsIT {
 
         upgrade(Setup.tcp(address) + "limits: { connections: 1 }\n");
         echo(queued).close();
-        Await.until("nothing is counted", () -> gauge("millrace.endpoint.in.flight") + gauge("millrace.endpoint.connections.open") == 0);
+        Await.until(
+                "nothing is counted",
+                () -> gauge("millrace.endpoint.in.flight") + gauge("millrace.endpoint.connections.open") == 0);
     }
 
     @Test
@@ -316,7 +327,10 @@ class MovedConnectionsIT {
         RawClient client = echo(connect());
 
         String other = closing(RecordingBackend.start(BackendScript.silent())).address();
-        upgrade(removed.endsWith("PORT") ? text.replace(backend.address(), other) : text.replace(removed, removed + "2"));
+        upgrade(
+                removed.endsWith("PORT")
+                        ? text.replace(backend.address(), other)
+                        : text.replace(removed, removed + "2"));
         echo(client);
         upgrade(text);
 
@@ -342,7 +356,8 @@ class MovedConnectionsIT {
     void aMovedRelayEndsWithItsEndpointUnderCloseOnDown() throws Exception {
         SwitchableCheck check = closing(new SwitchableCheck());
         String checked = "health-check: { type: http, port: " + check.port() + ", interval: 50ms, fall: 1 }";
-        String text = start(Setup.tcp(List.of(), List.of("close-on-down: true", checked), backend(BackendScript.echo())));
+        String text =
+                start(Setup.tcp(List.of(), List.of("close-on-down: true", checked), backend(BackendScript.echo())));
         RawClient client = echo(connect());
         upgrade(text);
         echo(client);
@@ -409,7 +424,8 @@ class MovedConnectionsIT {
     @ParameterizedTest
     @ValueSource(strings = {"web", "renamed"})
     void anIdleHttpConnectionMovesWithItsClientAddress(String listener) throws Exception {
-        String address = backend(BackendScript.http(request -> Answers.ok(request.fields().one("x-forwarded-for"))));
+        String address = backend(
+                BackendScript.http(request -> Answers.ok(request.fields().one("x-forwarded-for"))));
         String text = start(Setup.http(List.of(BEHIND_PROXY), List.of(), address)
                 .replace("127.0.0.1:0", "127.0.0.1:" + ReservedPort.next()));
         RawClient client = connect();
@@ -459,7 +475,9 @@ class MovedConnectionsIT {
     @Test
     void whatCannotMoveIsServedAndToldToReconnect() throws Exception {
         String address = backend(connection -> {
-            for (WireRequest request = connection.requestOrNull(); request != null; request = connection.requestOrNull()) {
+            for (WireRequest request = connection.requestOrNull();
+                    request != null;
+                    request = connection.requestOrNull()) {
                 boolean opens = request.fields().has("upgrade");
                 connection.send(opens ? SWITCHED : Answers.ok("done"));
                 if (opens) {
@@ -481,7 +499,9 @@ class MovedConnectionsIT {
         release(text).whileDraining();
 
         assertThat(http2.next(Http2Client.GOAWAY).lastStream()).isEqualTo(Integer.MAX_VALUE);
-        assertThat(tunnel.silentFor(400)).as("longer than an ordinary drain would wait").isTrue();
+        assertThat(tunnel.silentFor(400))
+                .as("longer than an ordinary drain would wait")
+                .isTrue();
         echo(tunnel);
         WireResponse last = idle.exchange(get);
         assertThat(last.text()).isEqualTo("done");

@@ -2,46 +2,49 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.millrace.proxy.config.Config;
-import java.time.Duration;
-import io.millrace.healthcheck.Health;
-import io.millrace.proxy.testing.ExpectedLog;
-import io.millrace.proxy.testing.BackendScript;
-import io.millrace.healthcheck.pool.MemberStatus;
-import io.millrace.proxy.testing.RecordingBackend;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.millrace.proxy.testing.ReservedPort;
-import io.millrace.proxy.config.ConfigReader;
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.SwitchableCheck;
-import io.millrace.proxy.testing.NotOn;
-import io.millrace.proxy.node.admin.Reporter;
-import io.millrace.proxy.testing.WireResponse;
-import java.io.IOException;
-import java.util.ArrayList;
-import io.millrace.proxy.control.decision.NodeCondition;
-import io.millrace.healthcheck.pool.AdminOverride;
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.testing.RawClient;
+
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Ejection;
+import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.pool.AdminOverride;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.healthcheck.pool.MemberStatus;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.control.decision.NodeCondition;
+import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.node.admin.Reporter;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NameServer;
+import io.millrace.proxy.testing.NotOn;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.SwitchableCheck;
+import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.net.loop.Transport;
-import io.millrace.proxy.testing.NameServer;
-import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a successor knows of health, sessions, overrides and the cluster when it begins to serve. */
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_", "FAILOVER", "NAME_LOST"})
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "only epoll hands over its sockets")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "only epoll hands over its sockets")
 final class StateUpgradeIT {
 
     private static final String WEB = "listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: p } ]\n";
@@ -127,7 +130,10 @@ final class StateUpgradeIT {
         Node first = start(text.replace("RISE", "100"));
         assertThat(get(first, "A: b").text()).isEqualTo("primary");
         check.passes(false);
-        Await.until("down", () -> member(first, 0).health() == Health.DOWN && member(first, 1).share() == 1);
+        Await.until(
+                "down",
+                () -> member(first, 0).health() == Health.DOWN
+                        && member(first, 1).share() == 1);
 
         InProcessUpgrade upgrade = begin(first, text.replace("RISE", "1"));
         assertThat(member(upgrade.successor(), 1).health()).isEqualTo(Health.UP);
@@ -142,7 +148,8 @@ final class StateUpgradeIT {
 
         assertThat(get(third, "A: b").text()).isEqualTo("backup");
         assertThat(third.health().failbacks().get("p").get(0).remainingNanos()).isBetween(1L, leftNanos);
-        assertThat(third.health().failBack("p", new Origin("ann", "", "", Instant.EPOCH))).isTrue();
+        assertThat(third.health().failBack("p", new Origin("ann", "", "", Instant.EPOCH)))
+                .isTrue();
     }
 
     @Test
@@ -203,7 +210,9 @@ final class StateUpgradeIT {
     /** Asks in reverse order, so that the balancer alone cannot give the same endpoints. */
     private static void assertSticky(Node node, List<String> expected) throws IOException {
         for (int client = expected.size(); client >= 1; client--) {
-            assertThat(endpointsOf(node, client, client)).as("client %d", client).containsExactly(expected.get(client - 1));
+            assertThat(endpointsOf(node, client, client))
+                    .as("client %d", client)
+                    .containsExactly(expected.get(client - 1));
         }
     }
 
@@ -224,7 +233,8 @@ final class StateUpgradeIT {
 
     @Test
     void overridesPassOnAndOnlyOneProcessHasTheStateDirectory() throws Exception {
-        String text = "node: { state-dir: state }\n" + WEB + """
+        String text = "node: { state-dir: state }\n" + WEB
+                + """
                 pools: [ { name: p, zones: [ { name: a, endpoints: [ "%s" ] }, { name: b, endpoints: [ "%s" ] },
                                              { name: c, endpoints: [ "%s" ] }, { name: d, endpoints: [ "%s" ] } ] } ]
                 """.formatted(backend("a"), backend("b"), backend("c"), backend("d"));
@@ -257,8 +267,9 @@ final class StateUpgradeIT {
     @Tag("lab")
     void aPeerSeesNoGapAndGetsTheSuccessorsSessions() throws Exception {
         int[] ports = {ReservedPort.next(), ReservedPort.next()};
-        String text = "node: { name: %s, workers: 1 }\n" + stickyPool()
-                + "cluster: { bind: 127.0.0.1:%d, peers: [ 127.0.0.1:" + ports[0] + ", 127.0.0.1:" + ports[1] + " ], detection: wide }\n";
+        String text =
+                "node: { name: %s, workers: 1 }\n" + stickyPool() + "cluster: { bind: 127.0.0.1:%d, peers: [ 127.0.0.1:"
+                        + ports[0] + ", 127.0.0.1:" + ports[1] + " ], detection: wide }\n";
         Node old = start(text.formatted("one", ports[0]));
         Node peer = start(text.formatted("two", ports[1]));
         Duration bound = Duration.ofSeconds(60);
@@ -278,14 +289,27 @@ final class StateUpgradeIT {
 
         InProcessUpgrade upgrade = begin(old, text.formatted("one", ports[0]));
         Node successor = upgrade.successor();
-        Await.until(bound, () -> "announced", () -> peer.decisions().store().shared().reports().current(0).get("one").remaining() > 512);
+        Await.until(
+                bound,
+                () -> "announced",
+                () -> peer.decisions()
+                                .store()
+                                .shared()
+                                .reports()
+                                .current(0)
+                                .get("one")
+                                .remaining()
+                        > 512);
         Await.until("inherited reports", () -> seesReady(successor, "two"));
         assertThat(new Reporter(successor, null).ready().ready()).isTrue();
         upgrade.pause();
         upgrade.release();
         endpoints.addAll(endpointsOf(successor, 11, 20));
 
-        Await.until(bound, () -> "replicated", () -> peer.clusterOrNull().thread().replica().sessions() == 20);
+        Await.until(
+                bound,
+                () -> "replicated",
+                () -> peer.clusterOrNull().thread().replica().sessions() == 20);
         assertSticky(successor, endpoints);
         assertSticky(peer, endpoints);
         assertThat(gaps).isEmpty();

@@ -1,16 +1,16 @@
 package io.millrace.proxy.node;
 
-import java.util.ArrayList;
-import java.io.UncheckedIOException;
 import io.millrace.proxy.config.Config;
-import java.util.List;
-import java.time.Duration;
+import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.testing.RawClient;
-import io.millrace.proxy.config.ConfigReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** One node through any number of upgrades in this JVM. Old processes drain until it is closed. */
 public final class UpgradedNode implements AutoCloseable {

@@ -1,10 +1,10 @@
 package io.millrace.proxy.node;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.List;
 import io.millrace.proxy.config.Config;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 

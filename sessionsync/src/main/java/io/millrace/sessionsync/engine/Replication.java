@@ -49,11 +49,7 @@ public final class Replication implements AutoCloseable {
         this.cluster = new JGroupsCluster(settings, Set.of(), mailbox, counters);
         Consumer<List<PeerLink>> watchers = new MembershipLog(settings, counters).andThen(this::onLinks);
         this.router = new Router(
-                settings.self(),
-                settings.bind(),
-                cluster,
-                settings.detection().gossip(),
-                next -> {
+                settings.self(), settings.bind(), cluster, settings.detection().gossip(), next -> {
                     if (!left) {
                         watchers.accept(next);
                     }

@@ -1,13 +1,13 @@
 package io.millrace.sessionsync.engine;
 
 import io.millrace.sessionsync.replicate.Replica;
-import io.millrace.sessionsync.table.TableShape;
-import io.millrace.sessionsync.table.SessionTable;
-import java.util.function.LongPredicate;
-import java.util.concurrent.TimeUnit;
-import java.util.Arrays;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.SessionTable;
+import io.millrace.sessionsync.table.TableShape;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A copy of some of a node's sessions, which can be assigned again after they were voided or their table was dropped.

@@ -1,17 +1,17 @@
 package io.millrace.sessionsync.replicate;
 
-import java.nio.ByteBuffer;
-import io.millrace.sessionsync.table.SessionTable;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.sessionsync.control.ControlRecord;
-import org.jspecify.annotations.Nullable;
 import io.millrace.sessionsync.table.Entries;
+import io.millrace.sessionsync.table.SessionTable;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the tables of a replica to that of a successor process: first all sessions, then those that change.

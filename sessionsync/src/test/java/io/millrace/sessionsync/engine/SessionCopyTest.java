@@ -2,15 +2,15 @@ package io.millrace.sessionsync.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.sessionsync.table.TableShape;
-import io.millrace.sessionsync.key.KeyKind;
-import org.junit.jupiter.api.Test;
-import io.millrace.sessionsync.table.SessionTable;
-import java.util.List;
-import io.millrace.sessionsync.replicate.Settings;
 import io.millrace.sessionsync.cluster.Member;
+import io.millrace.sessionsync.key.KeyKind;
+import io.millrace.sessionsync.replicate.Settings;
+import io.millrace.sessionsync.table.SessionTable;
+import io.millrace.sessionsync.table.TableShape;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 final class SessionCopyTest {
     private static final TableShape SHAPE = TableShape.of(7, KeyKind.HASH64, 600_000, 0, 100_000);

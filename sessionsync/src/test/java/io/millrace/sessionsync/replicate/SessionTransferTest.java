@@ -1,20 +1,21 @@
 package io.millrace.sessionsync.replicate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.util.List;
-import io.millrace.sessionsync.table.TableShape;
-import java.util.stream.LongStream;
-import io.millrace.sessionsync.publish.Publisher;
-import io.millrace.sessionsync.key.KeyKind;
-import java.util.Random;
-import io.millrace.sessionsync.control.ControlRecord;
+
 import io.millrace.sessionsync.cluster.Member;
+import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.key.KeyKind;
+import io.millrace.sessionsync.publish.Publisher;
+import io.millrace.sessionsync.table.TableShape;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 class SessionTransferTest {
 
@@ -102,7 +103,9 @@ class SessionTransferTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
         old.transfer(0, WALL_MILLIS).writeControl(new DataOutputStream(bytes));
-        successor.transfer(0, WALL_MILLIS).readControl(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
+        successor
+                .transfer(0, WALL_MILLIS)
+                .readControl(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
 
         assertThat(successor.controlOrNull(ControlRecord.KEY, 0, 1).value()).isEqualTo(42);
         assertThat(successor.controlRoot()).isEqualTo(old.controlRoot());

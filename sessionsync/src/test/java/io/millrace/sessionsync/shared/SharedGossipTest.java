@@ -3,7 +3,6 @@ package io.millrace.sessionsync.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import java.util.Map;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.shared.SharedRecord.Author;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
@@ -12,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.BiPredicate;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.backend.pool;
 
-import java.util.Objects;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

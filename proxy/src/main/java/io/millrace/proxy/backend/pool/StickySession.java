@@ -1,8 +1,8 @@
 package io.millrace.proxy.backend.pool;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.sessionsync.key.KeyKind;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The entry of a session table that an open connection keeps in use.

@@ -1,18 +1,18 @@
 package io.millrace.proxy.backend.session;
 
-import java.util.List;
-import io.millrace.sessionsync.table.TableShape;
-import java.util.stream.Collectors;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.sessionsync.key.Mix;
+import io.millrace.sessionsync.table.TableShape;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +63,9 @@ public final class Departures {
      */
     public static Set<Long> losingSessions(PoolConfig before, PoolConfig nextOrNull) {
         Set<String> staying = new HashSet<>();
-        if (nextOrNull != null && nextOrNull.affinity() != null && tableNames(nextOrNull).equals(tableNames(before))) {
+        if (nextOrNull != null
+                && nextOrNull.affinity() != null
+                && tableNames(nextOrNull).equals(tableNames(before))) {
             Set<String> inMaintenance = endpoints(before)
                     .filter(endpoint -> endpoint.state() == AdminState.MAINTENANCE)
                     .map(Departures::written)

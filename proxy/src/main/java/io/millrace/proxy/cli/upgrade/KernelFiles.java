@@ -1,10 +1,10 @@
 package io.millrace.proxy.cli.upgrade;
 
-import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
 
 /** Reads the small text files of /proc and /sys. A file that is missing or cannot be read is empty. */
 @NullMarked

@@ -1,10 +1,10 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import java.util.Set;
 import io.millrace.proxy.net.loop.Transport;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /** What must hold before a node starts a successor. */
 @NullMarked

@@ -1,22 +1,22 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.util.Map;
 import io.millrace.proxy.net.loop.Seeds;
-import org.jspecify.annotations.NullMarked;
-import java.util.Set;
-import java.util.List;
-import java.util.ArrayList;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
 /** Where nodes keep their upgrade sockets. */
 @NullMarked
@@ -42,7 +42,8 @@ final class SocketDirectories {
         // Processes in different PID namespaces may have the same number.
         return directory
                 .toAbsolutePath()
-                .resolve("upgrade-" + ProcessHandle.current().pid() + "-" + Integer.toHexString((int) Seeds.next()) + ".sock");
+                .resolve("upgrade-" + ProcessHandle.current().pid() + "-" + Integer.toHexString((int) Seeds.next())
+                        + ".sock");
     }
 
     private static Path privateDirectory() throws IOException {

@@ -1,23 +1,21 @@
 package io.millrace.proxy.cli.upgrade;
 
-import io.millrace.proxy.node.Versions;
-import java.util.List;
-import java.time.Duration;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.ArrayList;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.node.Versions;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The new process's steps of an upgrade. The predecessor watches the time, and kills this process if it is late.

@@ -39,8 +39,8 @@ final class SuccessorProcess implements TransferSink {
 
     /** The child keeps this process's directory, output and limits. */
     SuccessorProcess(Request request, List<String> arguments, Path socket) throws UpgradeFailure {
-        ProcessBuilder builder = new ProcessBuilder(
-                        Stream.concat(request.command().stream(), arguments.stream()).toList())
+        ProcessBuilder builder = new ProcessBuilder(Stream.concat(request.command().stream(), arguments.stream())
+                        .toList())
                 .inheritIO();
         try {
             builder.environment().putAll(request.environment());

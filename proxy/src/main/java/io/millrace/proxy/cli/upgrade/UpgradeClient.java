@@ -1,30 +1,30 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.List;
-import java.time.Duration;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.TreeMap;
-import java.util.Set;
-import io.millrace.proxy.control.client.Harmless;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import io.millrace.proxy.control.client.ExitCode;
-import org.jspecify.annotations.NullMarked;
-import java.util.Collections;
-import java.io.IOException;
-import java.util.HashSet;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.Harmless;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The work of {@code millrace upgrade}: finds the node that runs a file, asks it to hand over, and prints how that goes. */
 @NullMarked
@@ -153,7 +153,8 @@ public final class UpgradeClient {
     private static Result ask(Found node, Request request, PrintWriter out) throws UpgradeFailure {
         try (TransferChannel channel = TransferChannel.connect(node.socket())) {
             Greeting greeting = Greeting.of(channel.receive());
-            out.println("upgrading process " + channel.peer().pid() + ", Millrace " + Harmless.line(greeting.release()));
+            out.println(
+                    "upgrading process " + channel.peer().pid() + ", Millrace " + Harmless.line(greeting.release()));
             channel.send(request.message());
             channel.timeout(request.timeout().plus(MARGIN));
             TransferMessage message = channel.receive();
@@ -166,7 +167,8 @@ public final class UpgradeClient {
         } catch (SocketTimeoutException e) {
             throw new UpgradeFailure("the node does not respond; its log shows how far the upgrade has got");
         } catch (IOException e) {
-            throw new UpgradeFailure("lost the connection to the node (" + e.getMessage() + "); check that a node runs");
+            throw new UpgradeFailure(
+                    "lost the connection to the node (" + e.getMessage() + "); check that a node runs");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli.upgrade;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.control.client.ExitCode;
+import org.jspecify.annotations.NullMarked;
 
 /** Why an upgrade did not happen, with the exit code of the command. */
 @NullMarked

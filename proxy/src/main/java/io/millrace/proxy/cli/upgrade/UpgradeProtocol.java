@@ -1,19 +1,19 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.util.stream.IntStream;
-import java.util.List;
-import java.time.Duration;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.ArrayList;
-import java.util.Collection;
-import org.jspecify.annotations.NullMarked;
-import java.io.IOException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that steer an upgrade; docs/internals/ARCHITECTURE.md shows their order. The node states the highest version that it
@@ -78,7 +78,10 @@ final class UpgradeProtocol {
      * @param drain null for the node's shutdown grace
      */
     record Request(
-            List<String> command, Map<String, String> environment, Duration timeout, @Nullable Duration drain) {
+            List<String> command,
+            Map<String, String> environment,
+            Duration timeout,
+            @Nullable Duration drain) {
 
         TransferMessage message() {
             return TransferMessage.of(REQUEST, out -> {

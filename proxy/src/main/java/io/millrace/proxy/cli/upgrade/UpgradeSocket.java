@@ -1,21 +1,21 @@
 package io.millrace.proxy.cli.upgrade;
 
-import io.millrace.proxy.control.Handover;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import java.time.Duration;
-import java.util.function.Supplier;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
+import io.millrace.proxy.control.Handover;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Unix socket on which a node takes the upgrade command and its successor. It admits the node's user and root.

@@ -116,7 +116,8 @@ public final class Upgrades implements AutoCloseable {
      * @param wake makes the main thread call {@link #handOver}
      * @param stopAsked completes when a signal asks the process to stop
      */
-    public void begin(Node node, UpgradePart admin, Runnable wake, CompletableFuture<Void> stopAsked) throws IOException {
+    public void begin(Node node, UpgradePart admin, Runnable wake, CompletableFuture<Void> stopAsked)
+            throws IOException {
         parts = Stream.concat(Stream.of(admin), node.upgradeParts().stream()).toList();
         stop = stopAsked;
         var unused = stop.thenRun(this::abort);
@@ -181,8 +182,7 @@ public final class Upgrades implements AutoCloseable {
      * Runs the command that has come. Returns true when a successor has taken over and this process has drained, and false if this
      * node goes on.
      */
-    public boolean handOver(Node node, Reloads reloads, SystemdNotifier systemd)
-            throws InterruptedException {
+    public boolean handOver(Node node, Reloads reloads, SystemdNotifier systemd) throws InterruptedException {
         Command asked = Objects.requireNonNull(command.get());
         Predecessor predecessor;
         List<Worker> workers = node.context().workers().all();
@@ -213,7 +213,8 @@ public final class Upgrades implements AutoCloseable {
             }
             asked.finish(
                     ExitCode.FINE,
-                    "upgraded: process " + successor + " took over from process " + ProcessHandle.current().pid());
+                    "upgraded: process " + successor + " took over from process "
+                            + ProcessHandle.current().pid());
         } catch (UpgradeFailure e) {
             LOG.error("upgrade: {}", e.getMessage());
             closeSocket();

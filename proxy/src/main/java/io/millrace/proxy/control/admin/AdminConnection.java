@@ -1,19 +1,18 @@
 package io.millrace.proxy.control.admin;
 
-import java.nio.charset.StandardCharsets;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
-import io.netty.channel.Channel;
 import io.millrace.proxy.control.admin.Routes.Found;
 import io.millrace.proxy.traffic.http.HttpDate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -26,6 +25,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -280,8 +280,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             // The end of TLS takes a moment, in which no request counts.
             busy = true;
             if (streaming != null && server.handedOver()) {
-                channel.writeAndFlush(new DefaultLastHttpContent(Unpooled.copiedBuffer(
-                        EventClients.UPGRADED + "\n\n", StandardCharsets.US_ASCII)));
+                channel.writeAndFlush(new DefaultLastHttpContent(
+                        Unpooled.copiedBuffer(EventClients.UPGRADED + "\n\n", StandardCharsets.US_ASCII)));
             }
             channel.close();
         }

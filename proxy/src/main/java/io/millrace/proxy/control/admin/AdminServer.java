@@ -1,24 +1,19 @@
 package io.millrace.proxy.control.admin;
 
-import java.nio.charset.StandardCharsets;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.util.function.Supplier;
-import java.time.Duration;
-import java.io.IOException;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelHandlerContext;
-import java.io.InterruptedIOException;
 import io.millrace.proxy.net.tls.EcCurve;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -27,10 +22,15 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,7 +125,8 @@ public final class AdminServer implements AutoCloseable {
 
     /** Loads what the first request needs, which takes a cold JVM longer than a poller waits. */
     public static void warmUp(Object report) {
-        EmbeddedChannel channel = new EmbeddedChannel(new SmallWrites(), new HttpServerCodec(), new Requests(MOST_BODY));
+        EmbeddedChannel channel =
+                new EmbeddedChannel(new SmallWrites(), new HttpServerCodec(), new Requests(MOST_BODY));
         channel.writeInbound(Unpooled.copiedBuffer("GET / HTTP/1.1\r\nHost: a\r\n\r\n", StandardCharsets.US_ASCII));
         channel.writeOutbound(AdminConnection.response((Answer.Whole) Answer.json(report), true));
         channel.finishAndReleaseAll();
@@ -140,9 +141,7 @@ public final class AdminServer implements AutoCloseable {
     public void pause() throws IOException {
         crew.loop().submit(acceptPause::begin).syncUninterruptibly();
         // Most clients that have just connected can still be served in full.
-        connections
-                .newCloseFuture(AdminConnection::isNew)
-                .awaitUninterruptibly(FIRST_REQUEST_WAIT.toMillis());
+        connections.newCloseFuture(AdminConnection::isNew).awaitUninterruptibly(FIRST_REQUEST_WAIT.toMillis());
         try {
             if (!orders.pause(ORDER_WAIT)) {
                 throw new IOException("an admin request is still running after " + ORDER_WAIT.toSeconds() + " s");

@@ -1,11 +1,11 @@
 package io.millrace.proxy.control.admin;
 
-import java.util.concurrent.TimeUnit;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
  * Keeps a node from running orders once it has begun to send its state to a successor, which would not hear of them.

@@ -54,8 +54,7 @@ public final class Steering {
             @JsonPropertyDescription("Reason for the log and events; may be missing")
             String reason,
 
-            @JsonPropertyDescription(Scoped.DESCRIPTION)
-            OverrideScope scope)
+            @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
             implements Scoped {}
 
     /** Says what {@code call} asks for of {@code scope}. */

@@ -1,15 +1,15 @@
 package io.millrace.proxy.control.decision;
 
-import io.millrace.proxy.net.transfer.UpgradePart;
-import java.nio.ByteBuffer;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.io.DataInputStream;
-import java.nio.file.Path;
 
 /** Passes on overrides, holds and drill leases, and then the state directory. */
 @NullMarked

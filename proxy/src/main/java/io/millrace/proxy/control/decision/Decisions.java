@@ -116,7 +116,8 @@ public final class Decisions {
     }
 
     StoredState state() {
-        return new StoredState(clusterName, own.snapshot().records(), shared.records().snapshot());
+        return new StoredState(
+                clusterName, own.snapshot().records(), shared.records().snapshot());
     }
 
     /** What the cluster replicates. */

@@ -1,12 +1,12 @@
 package io.millrace.proxy.control.report;
 
-import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
-import io.millrace.proxy.control.report.RolloutReport.RolloutState;
-import io.millrace.proxy.control.report.GuardReport.GuardState;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.control.report.ClusterReport.PeerReport;
+import io.millrace.proxy.control.report.GuardReport.GuardState;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.RolloutReport.RolloutState;
+import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -82,7 +82,8 @@ final class CoreProblems {
             long done = rollout.nodes().stream()
                     .filter(node -> node.step() == RolloutStep.KEPT)
                     .count();
-            String text = "the cluster is being reloaded: " + done + " of " + rollout.nodes().size() + " nodes are done";
+            String text = "the cluster is being reloaded: " + done + " of "
+                    + rollout.nodes().size() + " nodes are done";
             found.add(ProblemReport.of("rollout", Severity.MANUAL, text));
         }
     }

@@ -1,8 +1,8 @@
 package io.millrace.proxy.control.report;
 
-import org.jspecify.annotations.NullMarked;
-import java.time.Instant;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
 
 /** The watch over one reload. */
 @NullMarked
@@ -16,7 +16,8 @@ public record GuardReport(
         @JsonPropertyDescription("Requests and connections since the reload")
         long requests,
 
-        @JsonPropertyDescription("Those of them that failed") long failures,
+        @JsonPropertyDescription("Those of them that failed")
+        long failures,
 
         @JsonPropertyDescription("Why the change did not stay; else empty")
         String detail) {

@@ -1,9 +1,9 @@
 package io.millrace.proxy.control.report;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 /** What a reload of the file would change, and what that would do. Each list has at most 200 items. */
 @NullMarked
@@ -23,7 +23,8 @@ public record PreviewReport(
         @JsonPropertyDescription("New endpoints, and those with a changed check, each probed once")
         List<TrialResult> endpoints,
 
-        @JsonPropertyDescription("Sessions in tables that would move") List<MovedSessions> sessions,
+        @JsonPropertyDescription("Sessions in tables that would move")
+        List<MovedSessions> sessions,
 
         @JsonPropertyDescription("Changed keys that only millrace upgrade or a restart applies")
         List<String> needsUpgrade,
@@ -59,7 +60,8 @@ public record PreviewReport(
     public record MovedSessions(String pool, long sessions) {}
 
     public static PreviewReport refused(List<String> problems) {
-        return new PreviewReport(limited(problems), List.of(), 0, List.of(), List.of(), List.of(), List.of(), List.of());
+        return new PreviewReport(
+                limited(problems), List.of(), 0, List.of(), List.of(), List.of(), List.of(), List.of());
     }
 
     /** At most {@link #MAX_ITEMS} lines, of which the last counts the rest. */

@@ -1,8 +1,8 @@
 package io.millrace.proxy.control.report;
 
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** How the active configuration relates to the file and to the previous one. */
 @NullMarked

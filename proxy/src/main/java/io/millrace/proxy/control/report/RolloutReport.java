@@ -1,8 +1,8 @@
 package io.millrace.proxy.control.report;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 /** A reload of the cluster, one node at a time. */
 @NullMarked

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.capacity;
 
-import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.config.Workload;
 import java.io.IOException;
@@ -14,10 +12,12 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.NullMarked;

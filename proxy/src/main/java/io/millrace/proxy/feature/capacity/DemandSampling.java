@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.capacity;
 
-import java.util.List;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
@@ -12,6 +11,7 @@ import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.sessionsync.shared.NodeReports;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;

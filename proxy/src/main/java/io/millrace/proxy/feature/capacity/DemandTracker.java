@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.capacity;
 
-import java.util.Base64;
 import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.feature.capacity.DemandMessage.Sample;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;

@@ -33,7 +33,11 @@ final class DrillLeases {
 
     /** Empty for a lease that a later version wrote. */
     static Optional<Drill> parse(Lease lease) {
-        return parse(lease.id(), lease.text(), lease.decision().node(), lease.decision().origin());
+        return parse(
+                lease.id(),
+                lease.text(),
+                lease.decision().node(),
+                lease.decision().origin());
     }
 
     static Optional<Drill> parse(String id, String text, String node, Origin origin) {

@@ -1,18 +1,18 @@
 package io.millrace.proxy.feature.drill;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.control.StateMessage;
-import java.io.IOException;
 import io.millrace.proxy.feature.drill.report.DrillReport;
 import io.millrace.proxy.feature.drill.report.DrillReports;
 import io.millrace.proxy.feature.drill.report.SavedMeasurement;
-import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the drill, its measurement and the recent reports to the successor in an upgrade.

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.drill;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.gtm.manager.AddressPoolDrill;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
@@ -17,6 +15,7 @@ import io.millrace.proxy.feature.capacity.DrillTarget;
 import io.millrace.proxy.feature.drill.DrillEnd.Reason;
 import io.millrace.proxy.feature.drill.DrillRecords.Lease;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.transfer.Inheritance;
 import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

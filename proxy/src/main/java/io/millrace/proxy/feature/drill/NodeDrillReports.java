@@ -1,9 +1,5 @@
 package io.millrace.proxy.feature.drill;
 
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.io.IOException;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.PoolStatus;
@@ -28,6 +24,10 @@ import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.feature.links.LinkHeadroom;
 import io.millrace.proxy.feature.links.NodeLinks;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.drill;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The running or last drill of a node, as it passes to the successor in an upgrade.

@@ -1,17 +1,17 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.net.transfer.TransferSink;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
 import io.millrace.gtm.server.DnsPredecessor;
-import io.millrace.proxy.net.transfer.InheritedSockets;
 import io.millrace.gtm.server.DnsServer;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.util.Map;
 import io.millrace.gtm.server.DnsSockets;
-import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.TransferSink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The DNS server's sockets in an upgrade. Queries have no state, so the old process does not pause: it answers until the
@@ -53,7 +53,8 @@ final class DnsUpgrade implements DnsPredecessor {
 
     @Override
     public boolean overlaps(InetSocketAddress address) {
-        return inheritance.sockets().overlaps(false, address) || inheritance.sockets().overlaps(true, address);
+        return inheritance.sockets().overlaps(false, address)
+                || inheritance.sockets().overlaps(true, address);
     }
 
     @Override

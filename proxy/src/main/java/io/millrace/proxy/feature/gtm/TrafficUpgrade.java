@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.gtm;
 
+import io.millrace.gtm.manager.SavedTraffic;
+import io.millrace.gtm.manager.TrafficManager;
+import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.gtm.manager.TrafficManager;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.StateMessage;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.gtm.manager.SavedTraffic;
 import io.millrace.proxy.net.transfer.TransferSink;
 import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the verdicts and failback holds of the traffic manager to the successor in an upgrade: with the offer for its

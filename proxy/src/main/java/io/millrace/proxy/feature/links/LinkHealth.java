@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.healthcheck.link.SavedLinks;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.link.LinkMonitor;
+import io.millrace.healthcheck.link.SavedLinks;
 import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.healthcheck.link.ZonePlan;
 import io.millrace.healthcheck.pool.Monitor;

@@ -1,9 +1,5 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.control.StateMessage;
-import java.io.IOException;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -15,9 +11,13 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.Links;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.Inheritance;
-import io.millrace.proxy.net.transfer.UpgradePart;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.http.Tracing;
 import java.util.Map;
 import java.util.function.Consumer;

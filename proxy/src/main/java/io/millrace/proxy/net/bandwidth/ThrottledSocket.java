@@ -1,11 +1,11 @@
 package io.millrace.proxy.net.bandwidth;
 
-import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup.Direction;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpCounts;
 import io.millrace.proxy.net.socket.TcpSocket;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.net.egress;
 
-import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.TcpSocket;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.millrace.proxy.net.egress;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.ByteCounts;
 import io.millrace.proxy.net.socket.SocketBinding;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

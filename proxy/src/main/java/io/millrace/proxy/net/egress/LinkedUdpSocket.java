@@ -1,19 +1,19 @@
 package io.millrace.proxy.net.egress;
 
-import java.util.Set;
-import io.millrace.proxy.net.socket.MovableUdpSocket;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.net.socket.SocketBinding;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.MovableUdpSocket;
+import io.millrace.proxy.net.socket.SocketBinding;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpLink;
 import io.millrace.proxy.net.socket.UdpLinkHandler;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -69,7 +69,10 @@ final class ConnectionSearch implements Runnable {
 
     /** The walk begins with the oldest: by age, the first ones are the best. */
     private boolean isComplete() {
-        return givenUp || order == ConnectionOrder.AGE && best.size() == most && worker.connections().orderedByAge();
+        return givenUp
+                || order == ConnectionOrder.AGE
+                        && best.size() == most
+                        && worker.connections().orderedByAge();
     }
 
     private void consider(List<DownstreamConnection> connections) {

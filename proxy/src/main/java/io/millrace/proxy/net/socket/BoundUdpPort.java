@@ -1,6 +1,5 @@
 package io.millrace.proxy.net.socket;
 
-import java.util.stream.Stream;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.netty.buffer.ByteBuf;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A bound address, and where that is a wildcard a socket for each address of this machine behind it.

@@ -1,10 +1,10 @@
 package io.millrace.proxy.net.socket;
 
+import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import java.nio.ByteBuffer;
-import java.net.InetSocketAddress;
-import io.netty.buffer.ByteBuf;
 
 /**
  * A TCP connection that no event loop watches, on its way to another process. Its holder owns the file descriptor.
@@ -37,6 +37,9 @@ public record DetachedSocket(int descriptor, InetSocketAddress remote, byte[] un
     }
 
     private static byte[] join(byte[] first, byte[] second) {
-        return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 }

@@ -480,7 +480,8 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         output.dropUnsent();
         input.close();
         if ((adopted || share.worker.startsChild()) && registration != null) {
-            // While another process has a copy, epoll would report this socket's events for the next one with its number.
+            // While another process has a copy, epoll would report this socket's events for the next one with its
+            // number.
             registration.cancel();
         }
         closeDescriptor();

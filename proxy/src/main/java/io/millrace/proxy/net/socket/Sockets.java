@@ -1,8 +1,8 @@
 package io.millrace.proxy.net.socket;
 
-import io.netty.channel.epoll.LinuxSocket;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
+import io.netty.channel.epoll.LinuxSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;

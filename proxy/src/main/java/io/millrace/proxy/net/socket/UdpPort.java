@@ -1,8 +1,8 @@
 package io.millrace.proxy.net.socket;
 
-import java.util.List;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * A bound address that takes datagrams of anybody.

@@ -1,11 +1,11 @@
 package io.millrace.proxy.net.tls;
 
-import java.io.IOException;
-import java.io.DataInputStream;
-import java.io.DataOutput;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.UnknownNames;
 import io.netty.buffer.ByteBufAllocator;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.net.tls;
 
-import java.io.IOException;
-import java.util.ArrayList;
 import java.io.DataInputStream;
 import java.io.DataOutput;
+import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 
 /**

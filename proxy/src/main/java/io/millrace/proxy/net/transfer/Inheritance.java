@@ -1,10 +1,10 @@
 package io.millrace.proxy.net.transfer;
 
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import org.jspecify.annotations.NullMarked;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What a starting node has received from its predecessor. It is empty after an ordinary start, and once the node serves.

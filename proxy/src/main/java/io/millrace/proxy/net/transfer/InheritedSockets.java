@@ -1,20 +1,20 @@
 package io.millrace.proxy.net.transfer;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.io.IOException;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
-import java.io.UncheckedIOException;
-import org.jspecify.annotations.NullMarked;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The listening sockets that a predecessor has offered, by key. A key names the protocol and the configured address.
@@ -71,7 +71,8 @@ public final class InheritedSockets {
         byte[] bytes = new byte[in.readUnsignedByte()];
         in.readFully(bytes);
         int scope = in.readInt();
-        InetAddress address = scope == 0 ? InetAddress.getByAddress(bytes) : Inet6Address.getByAddress(null, bytes, scope);
+        InetAddress address =
+                scope == 0 ? InetAddress.getByAddress(bytes) : Inet6Address.getByAddress(null, bytes, scope);
         return new InetSocketAddress(address, in.readUnsignedShort());
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.proxy.net.transfer;
 
-import java.net.InetSocketAddress;
-import java.io.IOException;
-import java.nio.channels.ServerSocketChannel;
 import java.io.FileDescriptor;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.net.InetSocketAddress;
 import java.nio.channels.NetworkChannel;
+import java.nio.channels.ServerSocketChannel;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -45,9 +45,11 @@ public final class NioDescriptors {
             Object numberAt = offsetOf.invoke(unsafe, channel.getClass().getDeclaredField("fdVal"));
             Object addressAt = offsetOf.invoke(unsafe, channel.getClass().getDeclaredField("localAddress"));
             Object heldAt = offsetOf.invoke(unsafe, FileDescriptor.class.getDeclaredField("fd"));
-            Object holder = type.getMethod("getReference", Object.class, long.class).invoke(unsafe, channel, holderAt);
+            Object holder =
+                    type.getMethod("getReference", Object.class, long.class).invoke(unsafe, channel, holderAt);
             Method putInt = type.getMethod("putInt", Object.class, long.class, int.class);
-            type.getMethod("putReference", Object.class, long.class, Object.class).invoke(unsafe, channel, addressAt, bound);
+            type.getMethod("putReference", Object.class, long.class, Object.class)
+                    .invoke(unsafe, channel, addressAt, bound);
             putInt.invoke(unsafe, holder, heldAt, descriptor);
             putInt.invoke(unsafe, channel, numberAt, descriptor);
         } catch (ReflectiveOperationException | IOException e) {

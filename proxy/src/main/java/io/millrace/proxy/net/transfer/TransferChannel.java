@@ -1,30 +1,30 @@
 package io.millrace.proxy.net.transfer;
 
-import java.net.StandardSocketOptions;
-import java.util.List;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
-import java.io.IOException;
 import io.millrace.proxy.net.loop.NanoClock;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
 import java.io.Closeable;
 import java.io.EOFException;
+import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;
-import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import io.netty.channel.epoll.Epoll;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A Unix socket that carries {@link TransferMessage}s.
@@ -58,7 +58,8 @@ public final class TransferChannel implements TransferSink, Closeable {
         try {
             int descriptor = Epoll.isAvailable() ? NioDescriptors.of(channel) : NioDescriptors.UNKNOWN;
             if (descriptor == NioDescriptors.UNKNOWN) {
-                throw new IOException("an upgrade needs Linux, Netty's native library and the Java options of bin/millrace");
+                throw new IOException(
+                        "an upgrade needs Linux, Netty's native library and the Java options of bin/millrace");
             }
             calls = new Socket(descriptor);
             channel.configureBlocking(false);

@@ -1,15 +1,15 @@
 package io.millrace.proxy.net.transfer;
 
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.io.UncheckedIOException;
-import org.jspecify.annotations.NullMarked;
-import java.io.IOException;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * One message of an upgrade: a kind, a body and file descriptors.

@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.transfer;
 
-import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
 
 /** The way to the successor. */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.transfer;
 
-import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A part of a node that passes sockets or state to a successor process. The old process calls the steps in the order in which they

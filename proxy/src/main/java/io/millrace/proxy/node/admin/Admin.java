@@ -123,7 +123,9 @@ public final class Admin implements AutoCloseable, UpgradePart {
             throw new ConfigChangeException(loading.problems());
         }
         loading.warnings().forEach(LOG::warn);
-        boolean stays = before != null && before.socket() != null && before.config().bind().equals(admin.bind());
+        boolean stays = before != null
+                && before.socket() != null
+                && before.config().bind().equals(admin.bind());
         return new Door(admin, tokens, stays ? before.socket() : socketOrNull(admin.bind(), before, inherited));
     }
 

@@ -1,37 +1,37 @@
 package io.millrace.proxy.node.admin;
 
-import io.millrace.proxy.config.Durations;
-import io.millrace.proxy.node.reload.ReloadPreview;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.control.report.PreviewReport;
-import io.millrace.proxy.control.report.ReloadStatus;
-import io.millrace.proxy.node.reload.ClusterReload;
-import io.millrace.proxy.control.report.ReloadReport;
-import io.millrace.proxy.config.GuardConfig;
-import org.slf4j.Logger;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.List;
-import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.control.report.ReloadResult;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.admin.Steering;
-import io.millrace.proxy.control.decision.DecisionRefusedException;
-import io.millrace.proxy.node.Node;
-import io.millrace.proxy.node.Reloads;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.admin.Problem;
-import io.millrace.proxy.control.report.GuardReport;
-import io.millrace.proxy.config.OverrideScope;
-import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.config.Durations;
+import io.millrace.proxy.config.GuardConfig;
+import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
+import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.admin.Steering;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
+import io.millrace.proxy.control.report.PreviewReport;
+import io.millrace.proxy.control.report.ReloadReport;
+import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.ReloadResult.Outcome;
+import io.millrace.proxy.control.report.ReloadStatus;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.node.reload.ClusterReload;
+import io.millrace.proxy.node.reload.ReloadPreview;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The admin routes that preview, apply and undo a change of the file. No call waits for a guard window. */
 @NullMarked
@@ -184,7 +184,8 @@ public final class ReloadRoutes {
         } catch (DecisionRefusedException refused) {
             throw new Problem(HttpResponseStatus.CONFLICT, refused.getMessage());
         }
-        return Answer.json(new ReloadReport(WallClock.source().instant(), Outcome.OK, List.of(), null, cluster.report()));
+        return Answer.json(
+                new ReloadReport(WallClock.source().instant(), Outcome.OK, List.of(), null, cluster.report()));
     }
 
     private static Answer respond(ReloadResult result, @Nullable GuardReport guard) {

@@ -1,38 +1,38 @@
 package io.millrace.proxy.node.reload;
 
-import io.millrace.proxy.control.decision.Edit;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.config.GuardConfig;
-import org.slf4j.Logger;
-import io.millrace.proxy.control.report.RolloutReport;
-import io.millrace.proxy.control.decision.Decisions;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.List;
-import java.util.Map;
-import io.millrace.proxy.net.loop.NanoClock;
-import java.util.stream.Stream;
-import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.control.report.ReloadResult;
-import io.millrace.proxy.net.loop.Seeds;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.decision.DecisionRefusedException;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.node.Node;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.millrace.proxy.node.Reloads;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.report.GuardReport;
-import io.millrace.proxy.config.OverrideScope;
-import java.time.Duration;
-import java.util.Objects;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.GuardConfig;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.Decisions;
+import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
+import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.ReloadResult.Outcome;
+import io.millrace.proxy.control.report.RolloutReport;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.Reloads;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's part in a reload of the cluster: it does what the {@link Rollout} in the shared records asks of it. Each
@@ -92,7 +92,8 @@ public final class ClusterReload {
 
     /** Starts one. {@code window} is zero for no guard, and null for the configured or default one. */
     public void start(@Nullable Duration window, Origin origin) throws DecisionRefusedException {
-        GuardConfig configured = Objects.requireNonNullElse(reloads.running().config().guard(), GuardConfig.DEFAULT);
+        GuardConfig configured =
+                Objects.requireNonNullElse(reloads.running().config().guard(), GuardConfig.DEFAULT);
         var unused = decisions.change(OverrideScope.CLUSTER, origin, view -> {
             Rollout latest = RolloutRecords.read(view);
             List<String> nodes = reachable();
@@ -216,7 +217,8 @@ public final class ClusterReload {
     }
 
     private void write(List<Edit> edits) {
-        Origin origin = new Origin("reload", decisions.node(), "", WallClock.source().instant());
+        Origin origin =
+                new Origin("reload", decisions.node(), "", WallClock.source().instant());
         decisions.write(OverrideScope.CLUSTER, origin, edits);
     }
 }

@@ -1,14 +1,14 @@
 package io.millrace.proxy.node.reload;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /** The differences between two configuration files, given as maps, lists and scalars without secrets. Pure. */
 @NullMarked

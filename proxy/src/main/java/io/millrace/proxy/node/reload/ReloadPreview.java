@@ -1,44 +1,44 @@
 package io.millrace.proxy.node.reload;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.session.Departures;
+import io.millrace.proxy.config.AffinityConfig;
+import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
-import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.config.ConfigText;
-import java.util.LinkedHashMap;
-import io.millrace.proxy.control.report.PreviewReport;
-import java.util.function.BiConsumer;
-import java.util.Set;
-import java.util.List;
-import java.util.Map;
-import java.net.InetSocketAddress;
-import java.util.stream.Collectors;
-import io.millrace.proxy.net.tls.Loading;
-import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.config.AffinityConfig;
-import java.util.LinkedHashSet;
+import io.millrace.proxy.config.ConfigText;
+import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.control.Feature;
-import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.Extensions;
-import io.millrace.proxy.node.Node;
-import io.millrace.proxy.node.Reloads;
-import io.millrace.proxy.config.ClusterConfig;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.backend.session.Departures;
-import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.client.Problems;
-import io.millrace.proxy.node.EndingSessions;
-import io.millrace.proxy.node.TlsSetup;
-import io.millrace.proxy.node.CookieSecrets;
-import java.util.Objects;
-import java.util.HashMap;
+import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.control.report.PreviewReport;
 import io.millrace.proxy.control.report.PreviewReport.MovedSessions;
 import io.millrace.proxy.control.report.PreviewReport.TrialResult;
+import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.node.CookieSecrets;
+import io.millrace.proxy.node.EndingSessions;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.node.TlsSetup;
+import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What a reload of the file would do. It reads files and sends probes, but binds nothing and changes no state, metric
@@ -97,7 +97,8 @@ public final class ReloadPreview {
         }
         ConfigText text = reloads.running().text();
         InForce active = node.inForce();
-        List<String> differences = ConfigDiff.between(text.withoutSecrets(), read.text().withoutSecrets());
+        List<String> differences =
+                ConfigDiff.between(text.withoutSecrets(), read.text().withoutSecrets());
         Set<String> notes = new LinkedHashSet<>();
         if (differences.isEmpty() && !text.sha256().equals(read.text().sha256())) {
             notes.add("the file differs only in comments, formatting or secrets");
@@ -124,7 +125,9 @@ public final class ReloadPreview {
 
     private Map<String, List<SampledRequest>> samples(InForce active) {
         Map<HttpCounters, String> names = new HashMap<>();
-        active.listeners().forEach(bound -> names.put(bound.listener().httpCounters(), bound.config().name()));
+        active.listeners()
+                .forEach(bound -> names.put(
+                        bound.listener().httpCounters(), bound.config().name()));
         return node.recentRequests().stream()
                 .filter(request -> names.containsKey(request.listener()))
                 .collect(Collectors.groupingBy(request -> names.get(request.listener())));
@@ -155,7 +158,8 @@ public final class ReloadPreview {
             AffinityConfig affinity = pool.config().affinity();
             if (affinity != null
                     && affinity.cookie() != null
-                    && !Departures.losingSessions(pool.config(), nextPools.get(pool.name())).isEmpty()) {
+                    && !Departures.losingSessions(pool.config(), nextPools.get(pool.name()))
+                            .isEmpty()) {
                 notes.add("pool " + pool.name() + ": clients with a sticky cookie would move, and cannot be counted");
             }
         }
@@ -171,7 +175,9 @@ public final class ReloadPreview {
         same.put("node.prioritize-traffic", before.prioritizeTraffic() == after.prioritizeTraffic());
         same.put("node.state-dir", Objects.equals(before.stateDir(), after.stateDir()));
         same.put("node.name", cluster == null || before.name().equals(after.name()));
-        same.put("cluster", next.cluster() == null ? cluster == null : cluster != null && cluster.joinsAs(next.cluster()));
+        same.put(
+                "cluster",
+                next.cluster() == null ? cluster == null : cluster != null && cluster.joinsAs(next.cluster()));
         same.values().removeIf(unchanged -> unchanged);
         return List.copyOf(same.keySet());
     }

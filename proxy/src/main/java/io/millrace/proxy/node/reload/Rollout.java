@@ -1,16 +1,16 @@
 package io.millrace.proxy.node.reload;
 
 import io.millrace.proxy.control.report.RolloutReport;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.report.Words;
-import java.util.function.Predicate;
-import java.time.Duration;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutState;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
+import io.millrace.proxy.control.report.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One reload of the cluster as a node sees it in the shared records, and what that node has to do next. Pure.
@@ -114,7 +114,8 @@ record Rollout(
         if (!checking()) {
             return "node " + awaited().name() + " did not finish its turn in time";
         }
-        return "no reply from " + Words.list(in(RolloutStep.ASKED).map(RolloutNode::name).toList())
+        return "no reply from "
+                + Words.list(in(RolloutStep.ASKED).map(RolloutNode::name).toList())
                 + ": a node before 0.3.0 cannot take part; upgrade it, or reload each node with --guard";
     }
 

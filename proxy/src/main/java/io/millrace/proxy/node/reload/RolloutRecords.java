@@ -1,21 +1,21 @@
 package io.millrace.proxy.node.reload;
 
-import io.millrace.proxy.control.decision.Edit;
-import java.util.List;
-import java.util.stream.Stream;
-import io.millrace.sessionsync.shared.SharedRecord;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.decision.DecisionView;
-import io.millrace.proxy.control.decision.DecisionRefusedException;
-import org.jspecify.annotations.NullMarked;
-import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.control.decision.Decision;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.DecisionView;
+import io.millrace.proxy.control.decision.Edit;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
+import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The shared records of the latest {@link Rollout}. The next one reuses their keys, and all expire with the plan. Nodes
@@ -103,6 +103,8 @@ final class RolloutRecords {
     private static @Nullable String detail(DecisionView view, String id, String subject) {
         Decision record = view.active(new RecordKey(KIND, subject));
         String prefix = VERSION + " " + id + " ";
-        return record != null && record.value().startsWith(prefix) ? record.value().substring(prefix.length()) : null;
+        return record != null && record.value().startsWith(prefix)
+                ? record.value().substring(prefix.length())
+                : null;
     }
 }

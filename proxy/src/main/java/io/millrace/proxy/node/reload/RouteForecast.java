@@ -2,33 +2,33 @@ package io.millrace.proxy.node.reload;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.traffic.wire.HeadRules;
-import io.millrace.proxy.control.report.PreviewReport;
-import java.util.LinkedHashMap;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.traffic.policy.RequestConditions;
-import java.util.Set;
-import java.util.List;
-import java.util.Map;
-import io.millrace.proxy.traffic.wire.Progress;
-import java.net.InetSocketAddress;
-import java.util.stream.Collectors;
-import io.millrace.proxy.node.RouteTables;
-import io.millrace.proxy.config.RouteConfig;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.config.Config;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.config.ListenerConfig;
-import java.util.function.Predicate;
 import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.control.report.PreviewReport;
 import io.millrace.proxy.control.report.PreviewReport.RouteShift;
 import io.millrace.proxy.control.report.PreviewReport.ShiftKind;
+import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+import io.millrace.proxy.traffic.policy.RequestConditions;
+import io.millrace.proxy.traffic.route.RouteTable;
+import io.millrace.proxy.traffic.wire.HeadRules;
+import io.millrace.proxy.traffic.wire.Progress;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Where sampled requests would go under another configuration, by the route tables of the data path. Pure. */
 @NullMarked
@@ -81,14 +81,15 @@ final class RouteForecast {
                 Destination from = before.route(request);
                 Destination to = after == null ? new Destination(NO_LISTENER, List.of()) : after.route(request);
                 if (!from.identity().equals(to.identity())) {
-                    RouteShift shift = new RouteShift(listener.name(), kind(from, to), from.describe(), to.describe(), 0);
+                    RouteShift shift =
+                            new RouteShift(listener.name(), kind(from, to), from.describe(), to.describe(), 0);
                     weights.merge(shift, request.weight(), Double::sum);
                 }
             }
         }
         List<RouteShift> shifts = new ArrayList<>();
-        weights.forEach((shift, weight) ->
-                shifts.add(new RouteShift(shift.listener(), shift.kind(), shift.from(), shift.to(), 100 * weight / all)));
+        weights.forEach((shift, weight) -> shifts.add(
+                new RouteShift(shift.listener(), shift.kind(), shift.from(), shift.to(), 100 * weight / all)));
         return shifts.stream()
                 .sorted(Comparator.comparingDouble(RouteShift::percent).reversed())
                 .limit(PreviewReport.MAX_ITEMS)
@@ -96,7 +97,8 @@ final class RouteForecast {
     }
 
     private static ShiftKind kind(Destination from, Destination to) {
-        if (to.unless().isEmpty() && (to.action().equals(NO_ROUTE) || to.action().equals(NO_LISTENER))) {
+        if (to.unless().isEmpty()
+                && (to.action().equals(NO_ROUTE) || to.action().equals(NO_LISTENER))) {
             return ShiftKind.LOST;
         }
         return from.unless().isEmpty() && to.unless().isEmpty() ? ShiftKind.MOVED : ShiftKind.UNKNOWN;
@@ -144,7 +146,8 @@ final class RouteForecast {
             return request -> {
                 // The table asks for the condition before it tries a regular expression.
                 boolean onPath = match.pathRegexes().isEmpty()
-                        || match.pathRegexes().stream().anyMatch(regex -> regex.matcher(path).find());
+                        || match.pathRegexes().stream()
+                                .anyMatch(regex -> regex.matcher(path).find());
                 if (onPath && (method == null || method.test(request))) {
                     undecided.add(route);
                 }

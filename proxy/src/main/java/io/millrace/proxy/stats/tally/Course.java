@@ -1,8 +1,8 @@
 package io.millrace.proxy.stats.tally;
 
-import java.io.IOException;
-import java.io.DataOutput;
 import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 
 /**
  * The course of one exchange or connection: when each phase began, what was answered, and how many bytes went where.

@@ -1,16 +1,16 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import java.util.ArrayList;
-import java.net.InetAddress;
-import org.jspecify.annotations.NullMarked;
-import java.util.Map;
 import io.millrace.proxy.config.IpLiteral;
-import java.util.List;
 import io.millrace.proxy.traffic.client.Client;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashMap;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What the access log knows of a tunnel's request, as named texts that do not depend on the log's format. Headers have their own

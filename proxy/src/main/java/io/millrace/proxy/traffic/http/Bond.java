@@ -1,9 +1,9 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.CookieAffinity;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Worker;

@@ -1,9 +1,5 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.traffic.l4.DetachedConnection;
-import io.millrace.proxy.traffic.l4.MovableConnection;
-import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.net.loop.ConnectionOwner;
@@ -14,6 +10,10 @@ import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.traffic.l4.MovableConnection;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.Progress;
@@ -491,7 +491,11 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         if (tunnel != null) {
             return tunnel.movable();
         }
-        return socket.movable() && idle() && !draining && !socket.moreMayFollow() && !privateUpstreams().hasLogin();
+        return socket.movable()
+                && idle()
+                && !draining
+                && !socket.moreMayFollow()
+                && !privateUpstreams().hasLogin();
     }
 
     @Override

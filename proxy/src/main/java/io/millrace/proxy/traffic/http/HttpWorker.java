@@ -1,12 +1,11 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.net.loop.Seeds;
-import java.util.SplittableRandom;
 import io.millrace.proxy.net.loop.Allowance;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.LogBudget;
 import io.millrace.proxy.net.loop.MemoryHolder;
+import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
@@ -23,6 +22,7 @@ import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.millrace.proxy.traffic.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import java.util.SplittableRandom;
 
 /**
  * What the HTTP connections of one worker share: heads to read into, room to turn fields of HTTP/2 into text and back, and the log

@@ -1,13 +1,13 @@
 package io.millrace.proxy.traffic.http;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import java.util.SplittableRandom;
-import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A uniform sample of one worker's recent requests, for the preview of a reload. It keeps the method, the host and the

@@ -1,10 +1,10 @@
 package io.millrace.proxy.traffic.l4;
 
-import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.ClientSession;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.SourceKey;
+import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.backend.session.SessionSeat;
 import io.millrace.proxy.backend.upstream.Endpoint;

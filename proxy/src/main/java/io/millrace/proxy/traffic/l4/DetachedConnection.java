@@ -1,17 +1,17 @@
 package io.millrace.proxy.traffic.l4;
 
+import io.millrace.proxy.backend.pool.AffinityOutcome;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.StickySession;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.net.socket.DetachedSocket;
+import io.millrace.proxy.stats.tally.Course;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.backend.pool.AffinityOutcome;
-import java.util.Map;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.backend.pool.StickySession;
-import java.util.List;
-import io.millrace.proxy.stats.tally.Course;
-import io.millrace.proxy.net.socket.DetachedSocket;
-import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
-import io.millrace.proxy.backend.pool.Pool;
 
 /** A client connection between two processes: all that the successor needs to go on with it. */
 @NullMarked
@@ -89,7 +89,8 @@ public sealed interface DetachedConnection {
     }
 
     /** A TCP relay, or with {@code tunnel} an upgraded HTTP/1 connection. */
-    record Relayed(Accepted accepted, RelayTarget target, @Nullable TunnelRequest tunnel, RelayState state)
+    record Relayed(
+            Accepted accepted, RelayTarget target, @Nullable TunnelRequest tunnel, RelayState state)
             implements DetachedConnection {
         @Override
         public List<DetachedSocket> sockets() {

@@ -1,8 +1,7 @@
 package io.millrace.proxy.traffic.l4;
 
-import io.millrace.proxy.net.egress.LinkLease;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
 import io.millrace.proxy.config.TcpKeepalive;
+import io.millrace.proxy.net.egress.LinkLease;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -11,6 +10,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.function.Predicate;

@@ -1,16 +1,13 @@
 package io.millrace.proxy.traffic.l4;
 
-import io.millrace.proxy.backend.pool.AffinityOutcome;
-import io.millrace.proxy.backend.pool.StickySession;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.ConnectRetry;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.FirstCheckWait;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.backend.upstream.ConnectFailure;
 import io.millrace.proxy.backend.upstream.Connecting;
@@ -36,6 +33,9 @@ import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.log.TrafficDebug;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.listener;
 
-import java.util.List;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.AcceptListener;
@@ -9,6 +8,7 @@ import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

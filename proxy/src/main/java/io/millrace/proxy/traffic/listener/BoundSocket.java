@@ -1,10 +1,5 @@
 package io.millrace.proxy.traffic.listener;
 
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.net.transfer.InheritedSockets;
-import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.proxy.net.transfer.Inheritance;
-import org.slf4j.Logger;
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.Protocol;
@@ -14,6 +9,9 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.FreeBind;
 import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.TransferSink;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -24,6 +22,8 @@ import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One bound address: a socket per worker, among which the kernel spreads the connections, or the clients that send datagrams.
@@ -110,8 +110,8 @@ public final class BoundSocket {
     }
 
     private String cannotBind(Exception cause) {
-        return "listener " + listener.name() + ": cannot bind " + configured.getAddress().getHostAddress() + " port "
-                + configured.getPort() + ": " + reason(cause);
+        return "listener " + listener.name() + ": cannot bind "
+                + configured.getAddress().getHostAddress() + " port " + configured.getPort() + ": " + reason(cause);
     }
 
     /** Whether it is a wildcard, bound while a predecessor still serves single addresses on the port. */

@@ -1,16 +1,16 @@
 package io.millrace.proxy.traffic.listener;
 
-import io.millrace.proxy.traffic.l4.udp.PortFlows;
-import java.util.List;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpPort;
 import io.millrace.proxy.net.socket.UdpPortHandler;
 import io.millrace.proxy.traffic.l4.udp.Drop;
+import io.millrace.proxy.traffic.l4.udp.PortFlows;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** The end of one bound address for datagrams on one worker. Threading: its worker, but for what {@link Door} says. */

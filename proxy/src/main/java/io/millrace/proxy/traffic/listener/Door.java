@@ -1,10 +1,10 @@
 package io.millrace.proxy.traffic.listener;
 
-import io.millrace.proxy.net.loop.Worker;
-import java.util.List;
 import io.millrace.proxy.config.TcpKeepalive;
+import io.millrace.proxy.net.loop.Worker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /** What one worker has of a {@link BoundSocket}. Threading: any thread but a worker's. */
 interface Door {

@@ -1,20 +1,20 @@
 package io.millrace.proxy.traffic.listener;
 
-import java.util.function.Supplier;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.ArrayList;
-import io.millrace.proxy.net.transfer.Inheritance;
-import java.io.IOException;
-import io.millrace.proxy.net.transfer.TransferSink;
-import java.util.List;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
-import java.util.Map;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.traffic.l4.udp.MovedFlow;
-import java.util.HashMap;
 import io.netty.util.concurrent.Future;
 import java.io.DataInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Moves the flows of UDP listeners to a successor. Their backend sockets are copied while the old process still serves, so
@@ -59,10 +59,12 @@ public final class FlowTransfer {
     }
 
     private static void sendSockets(DatagramDoor door, boolean alsoShared, TransferSink successor) throws IOException {
-        List<MovableUdpSocket> pinned = await(door.worker().loop().submit(() -> door.flows().pin(alsoShared)));
+        List<MovableUdpSocket> pinned =
+                await(door.worker().loop().submit(() -> door.flows().pin(alsoShared)));
         try {
             for (List<MovableUdpSocket> some : batches(pinned)) {
-                List<Integer> numbers = some.stream().map(MovableUdpSocket::descriptor).toList();
+                List<Integer> numbers =
+                        some.stream().map(MovableUdpSocket::descriptor).toList();
                 successor.send(TransferMessage.of(SOCKETS, numbers, out -> {
                     for (int number : numbers) {
                         out.writeInt(number);
@@ -104,7 +106,8 @@ public final class FlowTransfer {
     /** Lets the paused flows go on: in the old process after a failure, and in the successor when it serves. */
     public void resume() {
         for (BoundSocket socket : sockets.get()) {
-            socket.datagramDoors().forEach(door -> door.worker().execute(() -> door.flows().resume()));
+            socket.datagramDoors()
+                    .forEach(door -> door.worker().execute(() -> door.flows().resume()));
         }
     }
 

@@ -1,7 +1,5 @@
 package io.millrace.proxy.traffic.listener;
 
-import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
@@ -22,6 +20,8 @@ import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.LastWords;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
 import io.millrace.proxy.traffic.l4.TcpDownstream;
 import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;

@@ -1,25 +1,25 @@
 package io.millrace.proxy.traffic.upgrade;
 
 import io.millrace.proxy.backend.pool.StickySession;
-import io.millrace.proxy.traffic.accesslog.LoggedRequest;
-import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
-import io.millrace.proxy.traffic.l4.Relay;
-import java.util.Deque;
-import java.util.function.Consumer;
-import java.util.ArrayDeque;
-import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.List;
-import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.traffic.l4.MovableConnection;
-import io.millrace.proxy.net.socket.DetachedSocket;
-import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.loop.Worker;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.traffic.accesslog.LoggedRequest;
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.MovableConnection;
+import io.millrace.proxy.traffic.l4.Relay;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Moves plain relays, tunnels and idle HTTP/1 connections to the successor, and drains the other connections.

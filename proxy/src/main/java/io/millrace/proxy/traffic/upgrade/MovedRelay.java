@@ -1,45 +1,45 @@
 package io.millrace.proxy.traffic.upgrade;
 
-import io.millrace.proxy.traffic.accesslog.AccessLog;
-import java.util.Objects;
-import io.millrace.proxy.backend.upstream.EndpointUser;
-import io.millrace.proxy.traffic.l4.DetachedConnection;
-import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.ClientSession;
-import io.millrace.proxy.stats.tally.Course;
-import io.millrace.proxy.traffic.l4.MovableConnection;
-import io.millrace.proxy.net.loop.DownstreamConnection;
-import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.net.egress.EndpointLinks;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.l4.ConnectionFailure;
+import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.backend.upstream.EndpointUser;
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.net.egress.EndpointLinks;
+import io.millrace.proxy.net.loop.ConnectionStatus;
+import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.HolderState;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.Sockets;
+import io.millrace.proxy.net.socket.TcpCounts;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.Ending;
+import io.millrace.proxy.traffic.accesslog.Ending.By;
+import io.millrace.proxy.traffic.accesslog.LoggedRequest;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.l4.ConnectionFailure;
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
+import io.millrace.proxy.traffic.l4.MovableConnection;
+import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
-import io.millrace.proxy.net.socket.Sockets;
-import io.millrace.proxy.stats.tally.Tally;
-import java.util.function.Predicate;
-import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.net.socket.TcpCounts;
-import io.millrace.healthcheck.outlier.Passage;
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.net.loop.HolderState;
-import io.millrace.proxy.traffic.client.Client;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.net.loop.ConnectionStatus;
-import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.traffic.log.TrafficDebug;
-import io.millrace.proxy.traffic.accesslog.LoggedRequest;
-import io.millrace.proxy.traffic.accesslog.Ending.By;
-import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
-import io.millrace.proxy.traffic.accesslog.Ending;
-import io.millrace.proxy.traffic.l4.Relay;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP relay or a tunnel that another process has opened. It counts, ends and is logged as one of this process, and can move
@@ -57,7 +57,8 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
      * What the names of a relay mean in this process. The listener, the endpoint and the tally are stand-ins if the configuration
      * lacks them.
      */
-    public record RelayBinding(Listener listener, Tally route, @Nullable Pool pool, Endpoint endpoint) {}
+    public record RelayBinding(
+            Listener listener, Tally route, @Nullable Pool pool, Endpoint endpoint) {}
 
     private final RelayBinding binding;
     private final Accepted accepted;
@@ -132,7 +133,9 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
             links.adopt(worker, up, target.link());
         }
         Pool pool = binding.pool();
-        if (pool != null && pool.config().connections().closeOnDown() && binding.endpoint().outage().down()) {
+        if (pool != null
+                && pool.config().connections().closeOnDown()
+                && binding.endpoint().outage().down()) {
             relay.reset(By.BACKEND);
         }
     }
@@ -168,7 +171,8 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
     }
 
     private String countFailure(ConnectionFailure failure) {
-        Objects.requireNonNull(binding.listener().connectionFailures().get(failure)).increment();
+        Objects.requireNonNull(binding.listener().connectionFailures().get(failure))
+                .increment();
         if (binding.pool() != null) {
             binding.pool().counters().failures().add(failure.word());
         }

@@ -1,17 +1,17 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.io.IOException;
-import java.util.List;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import java.time.Duration;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import io.millrace.proxy.cli.Main;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * A real successor that sends itself a signal when a chosen message of the protocol is due. It stands between the predecessor's socket
@@ -20,7 +20,8 @@ import java.nio.file.Path;
 public final class FailingSuccessor {
 
     /** The last message of each turn; the node speaks first. */
-    private static final List<String> TURNS = List.of("node", "warm", "offered", "started", "copied", "copied", "paused");
+    private static final List<String> TURNS =
+            List.of("node", "warm", "offered", "started", "copied", "copied", "paused");
 
     private FailingSuccessor() {}
 
@@ -30,7 +31,11 @@ public final class FailingSuccessor {
         new Thread(() -> {
                     try {
                         relay(new TransferChannel(server.accept()), Path.of(args[0]), args[1]);
-                        new ProcessBuilder("kill", "-" + args[2], String.valueOf(ProcessHandle.current().pid())).start();
+                        new ProcessBuilder(
+                                        "kill",
+                                        "-" + args[2],
+                                        String.valueOf(ProcessHandle.current().pid()))
+                                .start();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -1,14 +1,15 @@
 package io.millrace.proxy.cli.upgrade;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.proxy.net.loop.Transport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.millrace.proxy.net.loop.Transport;
 
 class PreconditionsTest {
 
@@ -55,6 +56,7 @@ class PreconditionsTest {
 
     @Test
     void refusesOtherTransports() {
-        assertThatThrownBy(() -> Preconditions.requireEpoll(Transport.NIO)).hasMessageEndingWith("restart the node instead");
+        assertThatThrownBy(() -> Preconditions.requireEpoll(Transport.NIO))
+                .hasMessageEndingWith("restart the node instead");
     }
 }

@@ -1,40 +1,41 @@
 package io.millrace.proxy.cli.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.millrace.proxy.cli.Commands;
-import java.net.InetAddress;
-import java.util.Map;
-import io.millrace.proxy.testing.NotifySocket;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.RecordingBackend;
-import io.millrace.proxy.testing.ReservedPort;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.testing.RawClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import io.millrace.proxy.cli.Main;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.NotifySocket;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
+import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades of real processes: the ways in which a successor can fail, and the refusals. */
 @Tag("lab")
@@ -61,7 +62,8 @@ final class UpgradeCommandIT {
     void writeFile() throws IOException {
         backend = RecordingBackend.start(BackendScript.ok("hello"));
         web = new InetSocketAddress(InetAddress.getLoopbackAddress(), ReservedPort.next());
-        environment = Map.of(SocketDirectories.VARIABLE, directory.resolve("run").toString());
+        environment =
+                Map.of(SocketDirectories.VARIABLE, directory.resolve("run").toString());
         config = """
                 node: { workers: 2, state-dir: state }
                 listeners: [ { name: web, bind: "127.0.0.1:%d", protocol: http, pool: p } ]
@@ -136,10 +138,13 @@ final class UpgradeCommandIT {
         String script = "real=$%1$s; export %1$s=$0; exec %2$s \"$real\" %3$s %4$s \"$@\""
                 .formatted(
                         UpgradeProtocol.PREDECESSOR_VARIABLE,
-                        java(FailingSuccessor.class).stream().map(word -> "'" + word + "'").collect(Collectors.joining(" ")),
+                        java(FailingSuccessor.class).stream()
+                                .map(word -> "'" + word + "'")
+                                .collect(Collectors.joining(" ")),
                         kind,
                         signal);
-        return upgrade(List.of("sh", "-c", script, directory.resolve(kind + signal).toString()), BOUND);
+        return upgrade(
+                List.of("sh", "-c", script, directory.resolve(kind + signal).toString()), BOUND);
     }
 
     private static void assertFailed(Outcome outcome, int exitCode, String reason) {
@@ -168,7 +173,8 @@ final class UpgradeCommandIT {
     @Test
     void noRequestFailsWhereverTheSuccessorFailsNorWhenOneTakesOver() throws Exception {
         try (NotifySocket systemd = new NotifySocket(directory.resolve("notify").toString())) {
-            Process old = start(Map.of("NOTIFY_SOCKET", directory.resolve("notify").toString()));
+            Process old =
+                    start(Map.of("NOTIFY_SOCKET", directory.resolve("notify").toString()));
             assertThat(systemd.await(this::log)).isEqualTo("READY=1");
             AtomicBoolean stop = new AtomicBoolean();
             CompletableFuture<Long> served = load(stop);
@@ -220,7 +226,10 @@ final class UpgradeCommandIT {
             slow.sendSeen("GET / HTTP/1.1\r\n");
             assertThat(upgrade().exitCode()).as(this::log).isZero();
 
-            assertFailed(upgrade(java(Main.class), Duration.ofMillis(100)), 1, "process " + first.pid() + " of the last upgrade is still draining");
+            assertFailed(
+                    upgrade(java(Main.class), Duration.ofMillis(100)),
+                    1,
+                    "process " + first.pid() + " of the last upgrade is still draining");
 
             assertThat(slow.exchange("Host: a\r\n\r\n").text()).isEqualTo("hello");
         }
@@ -239,7 +248,8 @@ final class UpgradeCommandIT {
         assertFailed(upgrade(), 1, "a guarded reload is under way");
 
         PrintWriter quiet = new PrintWriter(new StringWriter());
-        assertThat(Commands.execute(quiet, quiet, "ctl", "rollback", "--address", admin)).isZero();
+        assertThat(Commands.execute(quiet, quiet, "ctl", "rollback", "--address", admin))
+                .isZero();
 
         assertFailed(upgrade(), 1, "the last reload was undone");
     }
@@ -278,7 +288,14 @@ final class UpgradeCommandIT {
 
     private static String greetingFor(int uid, Path socket) throws IOException {
         Process curl = new ProcessBuilder(
-                        "setpriv", "--reuid=" + uid, "curl", "-s", "--http0.9", "--unix-socket", socket.toString(), "http://a/")
+                        "setpriv",
+                        "--reuid=" + uid,
+                        "curl",
+                        "-s",
+                        "--http0.9",
+                        "--unix-socket",
+                        socket.toString(),
+                        "http://a/")
                 .start();
         return new String(curl.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
     }

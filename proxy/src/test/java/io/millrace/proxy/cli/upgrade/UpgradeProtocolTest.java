@@ -2,19 +2,20 @@ package io.millrace.proxy.cli.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.io.IOException;
-import java.util.Map;
-import java.util.List;
-import java.time.Duration;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.Random;
-import java.util.Arrays;
-import org.junit.jupiter.api.Test;
+
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /** The bytes are those of version 1, which every later release must read. Never change them. */
 class UpgradeProtocolTest {
@@ -47,7 +48,8 @@ class UpgradeProtocolTest {
 
     @Test
     void ignoresFieldsOfALaterRelease() throws IOException {
-        assertThat(Request.of(message("upgrade", bytes(REQUEST + "0102"))).command()).containsExactly("/m");
+        assertThat(Request.of(message("upgrade", bytes(REQUEST + "0102"))).command())
+                .containsExactly("/m");
     }
 
     @Test

@@ -2,31 +2,31 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.ExpectedLog;
-import io.millrace.proxy.net.transfer.Inheritance;
-import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.testing.NotOn;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.WireResponse;
-import io.millrace.proxy.net.transfer.TransferSink;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.node.Node;
-import io.millrace.proxy.testing.CleanState;
-import java.util.List;
-import io.millrace.proxy.net.transfer.TransferChannel;
-import io.millrace.proxy.testing.ReservedPort;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.admin.Admin;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NotOn;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.WireResponse;
 import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +38,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 @ExpectedLog("POOL_EMPTY")
 @ExtendWith(CleanState.class)
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "an upgrade needs epoll")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "an upgrade needs epoll")
 class AdminUpgradeIT {
 
     private static final String READY = "GET /ready HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -66,7 +68,8 @@ class AdminUpgradeIT {
     private void begin(String before, String after) throws Exception {
         old = AdminNode.start(directory, text("before", before));
         Path path = directory.resolve("socket");
-        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(path));
+        try (ServerSocketChannel server =
+                        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(path));
                 TransferChannel sending = TransferChannel.connect(path);
                 TransferChannel receiving = new TransferChannel(server.accept())) {
             old.admin().offer(sending);
@@ -93,7 +96,9 @@ class AdminUpgradeIT {
         try (RawClient poller = old.connect();
                 RawClient ordering = old.connect();
                 RawClient following = old.connect()) {
-            following.send("GET /events HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n").readExactly(1);
+            following
+                    .send("GET /events HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n")
+                    .readExactly(1);
             assertThat(old.exchange(STATUS).text()).contains("\"before\"");
             old.admin().pause(NOWHERE);
             ordering.send(ORDER);

@@ -2,16 +2,15 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.lab.Browser;
-import io.millrace.proxy.testing.RecordingBackend;
-import org.junit.jupiter.api.Test;
 import io.millrace.proxy.testing.BackendScript;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Preview and rollback in the console, in a real browser. */
 @Tag("lab")

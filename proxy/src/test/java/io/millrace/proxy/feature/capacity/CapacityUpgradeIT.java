@@ -2,17 +2,17 @@ package io.millrace.proxy.feature.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.config.Workload;
 import io.millrace.proxy.node.InProcessUpgrade;
-import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.UpgradedNode;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.GtmSetup;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.millrace.proxy.config.Workload;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The demand of a node through upgrades. */
@@ -26,7 +26,8 @@ final class CapacityUpgradeIT {
     private Path directory;
 
     private UpgradedNode start(String nodeKeys) throws Exception {
-        return new UpgradedNode(directory, "node: { name: test, workers: 1" + nodeKeys + " }\n" + GtmSetup.twoRegions());
+        return new UpgradedNode(
+                directory, "node: { name: test, workers: 1" + nodeKeys + " }\n" + GtmSetup.twoRegions());
     }
 
     private static void report(UpgradedNode node, String balancer) {

@@ -3,8 +3,8 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.control.StateMessage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -68,7 +68,9 @@ class DemandTrackerTest {
         DemandTracker next = new DemandTracker();
         kind.receive(kind.of(old.save(PeakFile.MAX_BYTES)), saved -> next.inherit(saved, 0));
 
-        assertThat(next.demand(Map.of())).isEqualTo(old.demand(Map.of())).isNotEqualTo(new DemandTracker().demand(Map.of()));
+        assertThat(next.demand(Map.of()))
+                .isEqualTo(old.demand(Map.of()))
+                .isNotEqualTo(new DemandTracker().demand(Map.of()));
     }
 
     @Test

@@ -2,38 +2,37 @@ package io.millrace.proxy.feature.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetSocketAddress;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.net.InetAddress;
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult.Coverage;
-import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.ReservedPort;
-import io.millrace.proxy.node.Node;
-import java.util.function.Predicate;
-import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.control.admin.TwoZones;
-import io.millrace.proxy.node.UpgradedNode;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.testing.RecordingBackend;
-import io.millrace.proxy.node.InProcessUpgrade;
-import io.millrace.proxy.testing.GtmSetup;
-import java.util.List;
-import io.millrace.proxy.feature.links.NodeLinks;
-import java.time.Instant;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.io.TempDir;
-import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.control.admin.TwoZones;
 import io.millrace.proxy.feature.drill.report.DrillReport;
+import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult.Coverage;
+import io.millrace.proxy.feature.links.NodeLinks;
+import io.millrace.proxy.node.InProcessUpgrade;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.UpgradedNode;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.GtmSetup;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Drills and their reports through upgrades. */
 @Tag("lab")
@@ -120,7 +119,8 @@ final class DrillUpgradeIT {
             drills(node).stop(operator());
             node.upgrade();
             assertThat(drills(node).latest().end().reason()).isEqualTo(DrillEnd.Reason.STOPPED);
-            DrillReport report = awaitReport(node, each -> node.get().equals("primary") && each.complete() && !each.returning());
+            DrillReport report =
+                    awaitReport(node, each -> node.get().equals("primary") && each.complete() && !each.returning());
 
             assertThat(report.summary()).isEqualTo("Every expectation held.");
             assertThat(report.requests().total()).isEqualTo(40);
@@ -143,7 +143,8 @@ final class DrillUpgradeIT {
             awaitReport(node, report -> report.times().detectMillis() != null);
 
             // The successor could not count enough failed probes within the test.
-            node.edit(text.replace("interval: 50ms", "interval: 1m, fast-interval: 1m").replace("fall: 1", "fall: 9"));
+            node.edit(text.replace("interval: 50ms", "interval: 1m, fast-interval: 1m")
+                    .replace("fall: 1", "fall: 9"));
             node.upgrade();
 
             assertThat(node.get()).isEqualTo("backup");
@@ -182,7 +183,8 @@ final class DrillUpgradeIT {
 
             assertThat(awaitEnd(node).reason()).isEqualTo(DrillEnd.Reason.REAL_FAILURE);
             assertThat(awaitReport(node, DrillReport::complete).summary()).startsWith("The drill was aborted");
-            assertThat(old.health().journal().count(Transition.Kind.DRILL_ENDED)).isZero();
+            assertThat(old.health().journal().count(Transition.Kind.DRILL_ENDED))
+                    .isZero();
         }
     }
 
@@ -267,7 +269,10 @@ final class DrillUpgradeIT {
             Await.until(
                     "n1 can take over",
                     () -> Stream.of(failed, other)
-                            .allMatch(node -> !drills(node).nodes().survivors("n0", List.of("n0")).isEmpty()));
+                            .allMatch(node -> !drills(node)
+                                    .nodes()
+                                    .survivors("n0", List.of("n0"))
+                                    .isEmpty()));
             run(failed, "{ fail: [ { node: n0 } ], duration: 1h }", false);
             awaitReport(other, report -> report.failedNodes().stream().anyMatch(each -> each.unreadyMillis() != null));
             send(other, 20, "primary");

@@ -2,19 +2,19 @@ package io.millrace.proxy.feature.gtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Await;
 import io.millrace.gtm.manager.TrafficManager;
-import io.millrace.proxy.node.InProcessUpgrade;
-import java.time.Instant;
-import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.gtm.model.OverrideTarget;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.node.InProcessUpgrade;
 import io.millrace.proxy.node.UpgradedNode;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.SwitchableCheck;
 import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.millrace.healthcheck.pool.AdminOverride.Origin;
 
 /** The answers of a traffic manager through upgrades. */
 @Tag("lab")
@@ -28,7 +28,9 @@ final class TrafficUpgradeIT {
     }
 
     private static void awaitEast(UpgradedNode node, boolean available) {
-        Await.until("the check of east", () -> manager(node).status().table().pool("east").available() == available);
+        Await.until(
+                "the check of east",
+                () -> manager(node).status().table().pool("east").available() == available);
     }
 
     @Test
@@ -46,7 +48,8 @@ final class TrafficUpgradeIT {
                 InProcessUpgrade upgrade = node.begin();
                 manager(node)
                         .failBack(
-                                new OverrideTarget.Policies(GtmSetup.WWW, null), new Origin("ann", "", "", Instant.EPOCH));
+                                new OverrideTarget.Policies(GtmSetup.WWW, null),
+                                new Origin("ann", "", "", Instant.EPOCH));
                 node.finish(upgrade);
                 assertThat(GtmSetup.client(node.node()).resolve(GtmSetup.WWW)).containsExactly(GtmSetup.EAST);
             }

@@ -2,11 +2,11 @@ package io.millrace.proxy.feature.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.control.StateMessage;
+import io.millrace.proxy.feature.links.LinkRates.Traffic;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import io.millrace.proxy.control.StateMessage;
-import java.util.Map;
-import io.millrace.proxy.feature.links.LinkRates.Traffic;
 
 final class LinkRatesTest {
 

@@ -2,21 +2,21 @@ package io.millrace.proxy.feature.otlp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Await;
-import java.util.concurrent.CopyOnWriteArrayList;
+import com.sun.net.httpserver.HttpServer;
 import io.millrace.proxy.node.InProcessUpgrade;
-import io.millrace.proxy.testing.BackendScript;
-import java.util.List;
 import io.millrace.proxy.node.UpgradedNode;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.RecordingBackend;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
-import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
-import com.sun.net.httpserver.HttpServer;
 
 /** Which process of an upgrade exports what. */
 @Tag("lab")
@@ -44,7 +44,8 @@ final class OtlpUpgradeIT {
         });
         collector.start();
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"))) {
-            String text = Setup.http(List.of(), List.of(), backend.address()) + """
+            String text = Setup.http(List.of(), List.of(), backend.address())
+                    + """
                     node: { name: test, workers: 1 }
                     metrics: { otlp: { url: "http://127.0.0.1:%1$d/old/metrics", interval: 10m } }
                     tracing: { sample: 100%%, otlp: { url: "http://127.0.0.1:%1$d/old/traces", interval: 1m } }
@@ -61,7 +62,8 @@ final class OtlpUpgradeIT {
                 node.edit(text.replace("/old/", "/new/"));
                 node.upgrade();
 
-                Await.until("the end of the old export", () -> exporters.stream().noneMatch(Thread::isAlive));
+                Await.until(
+                        "the end of the old export", () -> exporters.stream().noneMatch(Thread::isAlive));
                 Await.until("the successor's export", () -> exports.contains("/new/metrics"));
                 assertThat(spanExporters).isNotEmpty().allMatch(Thread::isAlive);
                 assertThat(exports).doesNotContain("/failed/metrics");

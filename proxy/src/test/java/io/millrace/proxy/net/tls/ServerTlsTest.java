@@ -8,7 +8,6 @@ import static io.millrace.proxy.net.tls.TlsFolder.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.config.CertificateFiles;
 import io.millrace.proxy.config.ClientAuthConfig;
 import io.millrace.proxy.config.FileRef;
@@ -16,6 +15,7 @@ import io.millrace.proxy.config.TicketConfig;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.TlsProfile;
 import io.millrace.proxy.config.UnknownNames;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.OcspAnswers;
@@ -251,7 +251,8 @@ class ServerTlsTest {
     @Test
     void aSuccessorTakesTheTicketKeysUnlessTheRulesForClientsHaveChanged() throws Exception {
         CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
-        TlsConfig config = config(new ClientAuthConfig(true, home.writeAuthority(Certificates.authority()), null), files);
+        TlsConfig config =
+                config(new ClientAuthConfig(true, home.writeAuthority(Certificates.authority()), null), files);
         ServerTls old = load(config);
         SslContext client = home.showing(Certificates.client(Certificates.authority(), "CN=anna"));
         resumes(old, client);

@@ -2,25 +2,26 @@ package io.millrace.proxy.net.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.util.List;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.Random;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+
 import io.netty.channel.unix.FileDescriptor;
 import java.io.EOFException;
+import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TransferChannelIT {
 
@@ -33,7 +34,8 @@ class TransferChannelIT {
     @BeforeEach
     void connect(@TempDir Path directory) throws IOException {
         UnixDomainSocketAddress address = UnixDomainSocketAddress.of(directory.resolve("s"));
-        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address)) {
+        try (ServerSocketChannel server =
+                ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address)) {
             raw = SocketChannel.open(address);
             receiving = new TransferChannel(server.accept());
         }
@@ -52,7 +54,8 @@ class TransferChannelIT {
                 byte[] body = new byte[random.nextInt(4) == 0 ? 0 : random.nextInt(30_000)];
                 random.nextBytes(body);
                 int count = random.nextInt(4);
-                sending.send(TransferMessage.of("é" + i, Collections.nCopies(count, pipe[1].intValue()), out -> out.write(body)));
+                sending.send(TransferMessage.of(
+                        "é" + i, Collections.nCopies(count, pipe[1].intValue()), out -> out.write(body)));
 
                 TransferMessage message = receiving.receive();
 
@@ -81,7 +84,8 @@ class TransferChannelIT {
 
     @Test
     void refusesLengthsAboveItsLimits() throws IOException {
-        for (String header : List.of("00000401 00000000 00000000", "00000000 ffffffff 00000000", "00000000 00000000 00001001")) {
+        for (String header :
+                List.of("00000401 00000000 00000000", "00000000 ffffffff 00000000", "00000000 00000000 00001001")) {
             sendHex(header);
             assertThatThrownBy(receiving::receive).hasMessageContaining("too large");
         }
@@ -101,7 +105,8 @@ class TransferChannelIT {
     void nothingFollowsAMessageThatWasSentInPart() throws IOException {
         try (TransferChannel sending = new TransferChannel(raw)) {
             sending.timeout(Duration.ZERO);
-            TransferMessage large = TransferMessage.of("large", out -> out.write(new byte[TransferMessage.MAX_BODY_BYTES]));
+            TransferMessage large =
+                    TransferMessage.of("large", out -> out.write(new byte[TransferMessage.MAX_BODY_BYTES]));
 
             assertThatThrownBy(() -> sending.send(large)).isInstanceOf(SocketTimeoutException.class);
 

@@ -113,8 +113,7 @@ final class ApiDocument {
                 .forEach(member -> sorted.set(member.getKey(), member.getValue()));
         delivery.put("description", "Only in the response to a change");
         for (Route route : routes) {
-            if (route.takes() != null
-                    && Scoped.class.isAssignableFrom(route.takes())) {
+            if (route.takes() != null && Scoped.class.isAssignableFrom(route.takes())) {
                 definitions
                         .withObjectProperty(route.gives().getSimpleName())
                         .withObjectProperty("properties")

@@ -1,11 +1,11 @@
 package io.millrace.proxy.node.reload;
 
-import io.millrace.proxy.config.ConfigReader;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.config.ConfigReader;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 final class ConfigDiffTest {
     private static final String FILE = """
@@ -27,7 +27,8 @@ final class ConfigDiffTest {
 
     @Test
     void namesEachValueByItsPath() {
-        assertThat(to(FILE.replace("10.0.0.2", "10.0.0.9").replace("127.0.0.1:80", "127.0.0.1:81") + "node: { workers: 2 }"))
+        assertThat(to(FILE.replace("10.0.0.2", "10.0.0.9").replace("127.0.0.1:80", "127.0.0.1:81")
+                        + "node: { workers: 2 }"))
                 .containsExactly(
                         "~ listeners[web].bind: 127.0.0.1:80 -> 127.0.0.1:81",
                         "- pools[a].endpoints: 10.0.0.2:80",
@@ -46,6 +47,8 @@ final class ConfigDiffTest {
     @Test
     void showsNoSecretAndNoComment() {
         assertThat(to(FILE.replace("/one", "/two") + "# hunter2")).isEmpty();
-        assertThat(to(FILE.replace("chat,", "talk,")).toString()).contains("***").doesNotContain("/one");
+        assertThat(to(FILE.replace("chat,", "talk,")).toString())
+                .contains("***")
+                .doesNotContain("/one");
     }
 }

@@ -2,18 +2,18 @@ package io.millrace.proxy.node.reload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import java.util.stream.Stream;
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
-import java.util.SplittableRandom;
-import java.util.List;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutState;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
 import io.millrace.proxy.node.reload.Rollout.RolloutAction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 final class RolloutTest {
     private static final Duration WINDOW = Duration.ofSeconds(30);
@@ -35,8 +35,9 @@ final class RolloutTest {
             int failing = random.nextInt(2 * size);
             int mute = random.nextInt(4 * size);
             List<RolloutStep> steps = new ArrayList<>(Collections.nCopies(size, RolloutStep.ASKED));
-            List<List<RolloutStep>> views =
-                    Stream.<List<RolloutStep>>generate(() -> new ArrayList<>(steps)).limit(size).toList();
+            List<List<RolloutStep>> views = Stream.<List<RolloutStep>>generate(() -> new ArrayList<>(steps))
+                    .limit(size)
+                    .toList();
             boolean committed = false;
             String abort = null;
             for (int turn = 0; turn < 1_200; turn++) {
@@ -45,7 +46,9 @@ final class RolloutTest {
                 views.get(node).set(heard, steps.get(heard));
                 views.get(node).set(node, steps.get(node));
                 Rollout seen = rollout(views.get(node), committed, abort);
-                switch (node == mute ? RolloutAction.WAIT : seen.next("n" + node, turn < 1_000 ? Duration.ZERO : LONG)) {
+                switch (node == mute
+                        ? RolloutAction.WAIT
+                        : seen.next("n" + node, turn < 1_000 ? Duration.ZERO : LONG)) {
                     case WAIT -> {}
                     case CHECK -> steps.set(node, RolloutStep.READY);
                     case RELOAD -> {
@@ -59,7 +62,9 @@ final class RolloutTest {
                 }
             }
             assertThat(committed).as("seed %d", seed).isEqualTo(failing >= size && mute >= size);
-            assertThat(Collections.frequency(steps, RolloutStep.KEPT)).as("seed %d", seed).isEqualTo(committed ? size : 0);
+            assertThat(Collections.frequency(steps, RolloutStep.KEPT))
+                    .as("seed %d", seed)
+                    .isEqualTo(committed ? size : 0);
         }
     }
 

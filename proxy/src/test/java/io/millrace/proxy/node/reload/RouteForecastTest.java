@@ -3,20 +3,21 @@ package io.millrace.proxy.node.reload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.Config;
-import java.util.ArrayList;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.traffic.http.HttpCounters;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import java.util.List;
 import io.millrace.proxy.control.report.PreviewReport.RouteShift;
 import io.millrace.proxy.control.report.PreviewReport.ShiftKind;
+import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 final class RouteForecastTest {
     private static final String API = "{ match: { path: /api }, pool: a }";
     private static final String REST = "{ pool: b }";
-    private static final String CANARY = "{ name: canary, match: { path: /api, headers: { x-key: hunter2 } }, pool: b }";
+    private static final String CANARY =
+            "{ name: canary, match: { path: /api, headers: { x-key: hunter2 } }, pool: b }";
 
     private final List<SampledRequest> requests = new ArrayList<>(List.of(
             request("GET", "/api/x", false, 10), request("POST", "/api/x", false, 20), request("GET", "/", false, 70)));
@@ -66,13 +67,14 @@ final class RouteForecastTest {
         requests.add(request("GET", "/long%2", true, 100));
 
         assertThat(shifts(web(REST), web("{ name: php, match: { path-regex: php$ }, pool: a }", REST)))
-                .containsExactly(
-                        new RouteShift("web", ShiftKind.UNKNOWN, "pool: b", "pool: b, unless it matches route php", 50));
+                .containsExactly(new RouteShift(
+                        "web", ShiftKind.UNKNOWN, "pool: b", "pool: b, unless it matches route php", 50));
     }
 
     @Test
     void clientsFollowTheAddressAndNotTheNameOfAListener() {
-        assertThat(shifts(web(REST), config("name: www, bind: 0.0.0.0:80", REST))).isEmpty();
+        assertThat(shifts(web(REST), config("name: www, bind: 0.0.0.0:80", REST)))
+                .isEmpty();
         assertThat(shifts(web(REST), config("name: web, bind: 127.0.0.1:81", REST)))
                 .containsExactly(new RouteShift("web", ShiftKind.LOST, "pool: b", "no listener", 100));
     }

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.RequestHead;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.traffic.wire.HeadRules;
-import org.junit.jupiter.api.Test;
-import java.util.SplittableRandom;
 import java.util.List;
-import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 final class RequestSampleTest {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
@@ -19,7 +19,8 @@ final class RequestSampleTest {
     private final HttpCounters listener = new HttpCounters();
 
     private static RequestHead head(String target) {
-        byte[] text = ("POST " + target + " HTTP/1.1\r\nHost: a.example:80\r\nCookie: secret\r\n\r\n").getBytes(US_ASCII);
+        byte[] text =
+                ("POST " + target + " HTTP/1.1\r\nHost: a.example:80\r\nCookie: secret\r\n\r\n").getBytes(US_ASCII);
         RequestHead head = new RequestHead(new HeadRules(4096, 4096, 8, HeadRules.UnderscoreNames.ALLOW));
         System.arraycopy(text, 0, head.room(text.length), 0, text.length);
         head.fed(text.length);

@@ -4,39 +4,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.BeforeAll;
-import io.netty.channel.epoll.Epoll;
+import io.millrace.proxy.backend.pool.AffinityOutcome;
+import io.millrace.proxy.backend.pool.StickySession;
+import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
+import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
+import io.millrace.proxy.net.socket.DetachedSocket;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
+import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
+import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
+import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
+import io.millrace.sessionsync.key.KeyKind;
+import io.netty.channel.epoll.Epoll;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.List;
-import java.net.InetSocketAddress;
-import io.millrace.proxy.backend.pool.StickySession;
-import java.util.Arrays;
-import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
-import java.io.IOException;
-import io.millrace.proxy.backend.pool.AffinityOutcome;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import io.millrace.proxy.traffic.l4.DetachedConnection;
-import io.millrace.proxy.net.socket.DetachedSocket;
-import java.nio.ByteBuffer;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.net.InetAddress;
-import io.millrace.proxy.config.TableConfig.On;
-import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
-import io.millrace.proxy.traffic.l4.DetachedConnection.RelayState;
-import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
-import io.millrace.sessionsync.key.KeyKind;
-import java.util.Base64;
 
 class ConnectionCodecTest {
 
     /** No open file has these numbers, since a failed decode closes them. */
-    private static final List<Integer> DESCRIPTORS = List.of(Integer.MAX_VALUE - 2, Integer.MAX_VALUE - 1, Integer.MAX_VALUE);
+    private static final List<Integer> DESCRIPTORS =
+            List.of(Integer.MAX_VALUE - 2, Integer.MAX_VALUE - 1, Integer.MAX_VALUE);
 
     /** {@code batch(new Random(0))} as release 0.3.0 sends it. */
     private static final String RELEASED = """
@@ -74,7 +75,8 @@ class ConnectionCodecTest {
 
     private static List<DetachedConnection> batch(Random random) throws IOException {
         ProxyTlvs tlvs = new ProxyTlvs(bytes(random), null, random.nextBoolean() ? bytes(random) : null, null);
-        Accepted accepted = new Accepted("web", new ProxyHeader(address(random), address(random), tlvs), random.nextLong(), 4096);
+        Accepted accepted =
+                new Accepted("web", new ProxyHeader(address(random), address(random), tlvs), random.nextLong(), 4096);
         boolean full = random.nextInt(4) < 3;
         StickySession session = new StickySession(On.COOKIE, KeyKind.HASH64, random.nextLong(), random.nextLong());
         RelayTarget target = full
@@ -106,7 +108,11 @@ class ConnectionCodecTest {
     void aBatchArrivesAsItWasSent() throws IOException {
         for (int seed = 0; seed < 20; seed++) {
             List<DetachedConnection> batch = batch(new Random(seed * 7919L));
-            assertThat(decode(encode(batch))).as("seed %d", seed).usingRecursiveComparison().withEqualsForType(InetSocketAddress::equals, InetSocketAddress.class).isEqualTo(batch);
+            assertThat(decode(encode(batch)))
+                    .as("seed %d", seed)
+                    .usingRecursiveComparison()
+                    .withEqualsForType(InetSocketAddress::equals, InetSocketAddress.class)
+                    .isEqualTo(batch);
         }
     }
 

@@ -63,7 +63,8 @@ final class Measurement {
     }
 
     SavedMeasurement save(boolean adopted) {
-        return new SavedMeasurement(recorder.save(), Map.copyOf(peers), recordings.save(), prediction, complete, adopted);
+        return new SavedMeasurement(
+                recorder.save(), Map.copyOf(peers), recordings.save(), prediction, complete, adopted);
     }
 
     /** Call it before the first update. {@code cause} is null unless the saved recording has its rollback. */

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.sessionsync.shared.SharedState.Confirmation;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
 import io.millrace.proxy.feature.capacity.Prediction;
+import io.millrace.sessionsync.shared.SharedState.Confirmation;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**

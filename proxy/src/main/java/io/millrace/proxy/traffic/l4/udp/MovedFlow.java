@@ -1,14 +1,14 @@
 package io.millrace.proxy.traffic.l4.udp;
 
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.transfer.InheritedSockets;
-import io.millrace.proxy.backend.pool.AffinityOutcome;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A flow on its way to a successor. Instants are of the machine's monotonic clock, which both processes read.

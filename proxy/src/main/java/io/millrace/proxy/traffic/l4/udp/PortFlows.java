@@ -1,20 +1,20 @@
 package io.millrace.proxy.traffic.l4.udp;
 
-import io.millrace.proxy.config.SendProxy;
-import io.millrace.proxy.config.UpstreamProtocol;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.backend.pool.Pool;
-import java.util.ArrayList;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import java.util.HashMap;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.Map;
+import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.UpstreamConfig;
+import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.socket.UdpPort;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.l4.udp.MovedFlow.FlowTarget;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The flows of one port in an upgrade. While it is paused they neither receive responses nor expire, and one that ends is

@@ -1,13 +1,12 @@
 package io.millrace.proxy.traffic.l4.udp;
 
-import io.millrace.proxy.backend.pool.AffinityOutcome;
-import io.millrace.proxy.net.socket.MovableUdpSocket;
-import java.io.IOException;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.socket.UdpLink;
 import io.millrace.proxy.net.socket.UdpLinkHandler;
 import io.millrace.proxy.net.socket.UdpPort;
@@ -17,6 +16,7 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
 import io.netty.buffer.ByteBuf;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**

@@ -1,8 +1,5 @@
 package io.millrace.proxy.traffic.l4.udp;
 
-import java.util.Set;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import java.util.HashSet;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
@@ -16,13 +13,16 @@ import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpPort;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
