@@ -19,7 +19,7 @@ final class NodeSpec {
             "transport",
             Scalars.oneOf(Transport.class, transport -> transport.name().toLowerCase(Locale.ROOT)),
             "auto",
-            "I/O transport; auto uses epoll and falls back to nio. io_uring is experimental and can hang on stop");
+            "I/O transport; auto uses epoll and falls back to nio. io_uring is experimental and can hang on stop before Linux 5.19");
     private static final Key<Duration> SHUTDOWN_DELAY = Key.withDefault(
             "shutdown-delay",
             Scalars.duration("0s", "1h"),

@@ -55,10 +55,12 @@ final class MendedIoUring implements IoHandler {
 
     private final IoHandler ring;
     private final EventExecutor loop;
+    private final RingCancellation pending;
 
     private MendedIoUring(IoHandler ring, EventExecutor loop) {
         this.ring = ring;
         this.loop = loop;
+        pending = new RingCancellation(ring);
         if (ring instanceof IoUringIoHandler netty) {
             readWakeUpsToLastingMemory(netty);
         }
@@ -107,11 +109,13 @@ final class MendedIoUring implements IoHandler {
 
     @Override
     public void prepareToDestroy() {
+        pending.cancelAll();
         ring.prepareToDestroy();
     }
 
     @Override
     public void destroy() {
+        pending.cancelAll();
         ring.destroy();
     }
 
