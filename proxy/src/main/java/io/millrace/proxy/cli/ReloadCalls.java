@@ -21,6 +21,8 @@ import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.report.Words;
 import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -61,13 +63,11 @@ final class ReloadCalls {
     }
 
     int reload(Map<String, Object> body, @Nullable String guard) throws CommandFailure {
-        if (guard != null) {
-            body.put("guard", guard);
-        }
         if (guard != null || body.containsKey("scope")) {
             requireSupport();
         }
-        ReloadReport report = post("/reload", body);
+        String query = guard == null ? "" : "?guard=" + URLEncoder.encode(guard, StandardCharsets.UTF_8);
+        ReloadReport report = post("/reload" + query, body);
         if (report.cluster() != null) {
             return end(follow(report.cluster(), RolloutState.KEPT));
         }

@@ -154,7 +154,7 @@ class UndoReloadIT {
                                 "protocol: http\n",
                                 "protocol: https\n    tls: { certificates: [ { certificate: a.pem, key: a.key } ] }\n");
                 });
-        node.change("/reload", "{\"guard\": \"10m\"}");
+        node.change("/reload?guard=10m", "{}");
 
         for (int i = 0; i < 10; i++) {
             try (RawClient client = RawClient.connect(address)) {
@@ -176,7 +176,7 @@ class UndoReloadIT {
         broken.script(BackendScript.silent());
         node = AdminNode.start(directory, text);
         node.edit(text.replace(one.address(), broken.address()));
-        node.change("/reload", "{\"guard\": \"10m\"}");
+        node.change("/reload?guard=10m", "{}");
 
         for (int i = 0; i < 10; i++) {
             long before = broken.receivedBytes();

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node.admin;
 
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.Durations;
 import io.millrace.proxy.config.GuardConfig;
@@ -27,6 +26,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,27 +37,9 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class ReloadRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(Service.class);
-    private static final String REASON = "Reason for the log and events; may be missing";
-
-    /** How to reload. */
-    record ReloadRequest(
-            @JsonPropertyDescription(REASON) @Nullable String reason,
-
-            @JsonPropertyDescription("cluster starts a reload of all nodes, one at a time; node if missing") @Nullable
-            OverrideScope scope,
-
-            @JsonPropertyDescription("A window such as 30s, or off; as reload.guard says if missing") @Nullable
-            String guard) {}
-
-    /** What to roll back. */
-    record RollbackRequest(
-            @JsonPropertyDescription(REASON) @Nullable String reason,
-
-            @JsonPropertyDescription("cluster undoes the last reload of the cluster; node if missing") @Nullable
-            OverrideScope scope) {}
 
     /** A preview has no options. */
-    record PreviewRequest() {}
+    record ReloadPreviewRequest() {}
 
     private final Node node;
     private final Reloads reloads;
@@ -83,22 +65,23 @@ public final class ReloadRoutes {
                 Route.post(
                                 "/reload",
                                 "Reload the configuration file",
-                                ReloadRequest.class,
+                                Steering.Reason.class,
                                 ReloadReport.class,
                                 call -> routes.reload(call))
+                        .asking(Map.of("guard", "A window such as 30s, or off; as reload.guard says if missing"))
                         .or(refused)
                         .thatWaits(),
                 Route.post(
                                 "/reload/preview",
                                 "Show what a reload would change, without changing anything",
-                                PreviewRequest.class,
+                                ReloadPreviewRequest.class,
                                 PreviewReport.class,
                                 call -> routes.preview(call))
                         .thatWaits(),
                 Route.post(
                                 "/rollback",
                                 "Return to the previous configuration",
-                                RollbackRequest.class,
+                                Steering.Reason.class,
                                 ReloadReport.class,
                                 call -> routes.rollBack(call))
                         .or(refused)
@@ -114,13 +97,13 @@ public final class ReloadRoutes {
     }
 
     private Answer preview(Call call) throws Problem {
-        call.body(PreviewRequest.class);
+        call.body(ReloadPreviewRequest.class);
         return Answer.json(preview.run());
     }
 
     private Answer reload(Call call) throws Problem {
-        ReloadRequest body = call.body(ReloadRequest.class);
-        Duration window = window(body.guard());
+        Steering.Reason body = call.body(Steering.Reason.class);
+        Duration window = window(call.query().containsKey("guard") ? call.text("guard") : null);
         Origin origin = Steering.origin(call, body.reason());
         if (isCluster(body.scope())) {
             LOG.info("admin: reload of the cluster, by {}", origin);
@@ -152,7 +135,7 @@ public final class ReloadRoutes {
     }
 
     private Answer rollBack(Call call) throws Problem {
-        RollbackRequest body = call.body(RollbackRequest.class);
+        Steering.Reason body = call.body(Steering.Reason.class);
         Origin origin = Steering.origin(call, body.reason());
         LOG.info("admin: rollback, by {}", origin);
         if (isCluster(body.scope()) || cluster.underWay()) {
