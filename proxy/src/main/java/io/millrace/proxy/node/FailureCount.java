@@ -56,6 +56,10 @@ record FailureCount(long total, long failed) {
         return new FailureCount(total + other.total, failed + other.failed);
     }
 
+    FailureCount minus(FailureCount other) {
+        return new FailureCount(total - other.total, failed - other.failed);
+    }
+
     /** What came since an earlier count. A connection that was accepted before it may have failed since. */
     FailureCount since(FailureCount earlier) {
         long newlyFailed = failed - earlier.failed;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import java.util.stream.Collectors;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.util.ArrayDeque;
@@ -48,6 +49,27 @@ final class FailureHistory {
     private Deque<FailureCount> samplesOf(Listener listener) {
         Deque<FailureCount> known = samples.get(listener);
         return known == null ? new ArrayDeque<>(List.of(FailureCount.NONE)) : known;
+    }
+
+    /**
+     * Returns a task that forgets what is counted from now until it runs. The failures of a change that was undone must
+     * not excuse the next attempt.
+     */
+    synchronized Runnable mark() {
+        Map<Listener, List<FailureCount>> spans = new HashMap<>();
+        counts().forEach((listener, now) ->
+                spans.put(listener, samplesOf(listener).stream().map(now::minus).toList()));
+        return () -> resume(spans);
+    }
+
+    private synchronized void resume(Map<Listener, List<FailureCount>> spans) {
+        Map<Listener, Deque<FailureCount>> next = new HashMap<>();
+        counts().forEach((listener, now) -> next.put(
+                listener,
+                spans.getOrDefault(listener, List.of(FailureCount.NONE)).stream()
+                        .map(now::minus)
+                        .collect(Collectors.toCollection(ArrayDeque::new))));
+        samples = next;
     }
 
     /** What a guard compares with, by listener name. */

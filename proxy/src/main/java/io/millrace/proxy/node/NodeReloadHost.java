@@ -83,6 +83,7 @@ final class NodeReloadHost implements ReloadHost {
     private final class NodeCheckpoint implements Checkpoint {
         private volatile @Nullable Saved saved =
                 new Saved(node.tls().material(), node.health().monitor().memories(), EndingSessions.emptyCopy(node));
+        private final Runnable forgetFailures = history.mark();
         private final Future<?> expiry = healthLoop.schedule(this::forget, KEPT_MINUTES, TimeUnit.MINUTES);
 
         @Override
@@ -98,6 +99,7 @@ final class NodeReloadHost implements ReloadHost {
             Saved kept = saved;
             if (kept == null) {
                 swap.to(config);
+                forgetFailures.run();
                 return;
             }
             node.tls().fallback(kept.tls());
@@ -108,6 +110,7 @@ final class NodeReloadHost implements ReloadHost {
                 node.tls().fallback(null);
                 node.health().monitor().inherit(Map.of());
             }
+            forgetFailures.run();
             kept.sessions().restore();
             if (node.tls().material().equals(kept.tls())) {
                 // Only the files that cannot be used may keep their old content: a CRL may have changed.

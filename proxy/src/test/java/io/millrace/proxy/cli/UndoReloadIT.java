@@ -172,6 +172,17 @@ class UndoReloadIT {
     }
 
     @Test
+    void theFailuresOfARevertedChangeDoNotExcuseItsSecondAttempt() throws Exception {
+        node = AdminNode.start(directory, text);
+        node.edit(text.replace("/img", "/images"));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            node.change("/reload?guard=10m", "{}");
+            IntStream.range(0, 10).forEach(user -> get(node, "/img", user));
+            awaitValue(node, "/reload/status", "/guard/state", "reverted");
+        }
+    }
+
+    @Test
     void aBackendThatNeverRespondsIsRevertedWhenItsClientsGiveUp() throws Exception {
         broken.script(BackendScript.silent());
         node = AdminNode.start(directory, text);
