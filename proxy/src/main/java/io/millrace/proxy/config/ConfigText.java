@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import java.util.function.Function;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -74,32 +75,59 @@ public final class ConfigText {
      * <p>Why not the text itself: comments may hold anything, former passwords too.
      */
     public Map<String, Object> withoutSecrets() {
+        return tree(secret -> HIDDEN);
+    }
+
+    /** As {@link #withoutSecrets}, but a secret only prints as {@value #HIDDEN}, and equals only the same secret. */
+    public Map<String, Object> forComparison() {
+        return tree(secret -> new Masked(content(secret)));
+    }
+
+    private record Masked(Object content) {
+        @Override
+        public String toString() {
+            return HIDDEN;
+        }
+    }
+
+    private static Object content(Node node) {
+        if (node instanceof MappingNode map) {
+            return map.getValue().stream()
+                    .map(entry -> Map.entry(content(entry.getKeyNode()), content(entry.getValueNode())))
+                    .toList();
+        }
+        return node instanceof SequenceNode list
+                ? list.getValue().stream().map(ConfigText::content).toList()
+                : ((ScalarNode) node).getValue();
+    }
+
+    private Map<String, Object> tree(Function<Node, Object> mask) {
         Reading reading = new Reading(file, environment);
         Node root = YamlTree.parseOrNull(ConfigReader.textOrNull(bytes, reading), reading);
         ConfigSpec.read(root, reading);
         List<NodeTuple> entries = ((MappingNode) root).getValue();
         return shown(
-                entries.stream().filter(entry -> !Section.isExtension(entry)).toList(), reading);
+                entries.stream().filter(entry -> !Section.isExtension(entry)).toList(), reading, mask);
     }
 
-    private static Map<String, Object> shown(List<NodeTuple> entries, Reading reading) {
+    private static Map<String, Object> shown(List<NodeTuple> entries, Reading reading, Function<Node, Object> mask) {
         Map<String, Object> map = new LinkedHashMap<>();
         for (NodeTuple entry : entries) {
-            map.put(((ScalarNode) entry.getKeyNode()).getValue(), shown(entry.getValueNode(), reading));
+            map.put(((ScalarNode) entry.getKeyNode()).getValue(), shown(entry.getValueNode(), reading, mask));
         }
         return map;
     }
 
-    private static Object shown(Node node, Reading reading) {
+    private static Object shown(Node node, Reading reading, Function<Node, Object> mask) {
         if (reading.hidden(node)) {
-            return HIDDEN;
+            return mask.apply(node);
         }
         if (node instanceof MappingNode map) {
-            return shown(map.getValue(), reading);
+            return shown(map.getValue(), reading, mask);
         }
         if (node instanceof SequenceNode list) {
             List<Object> items = new ArrayList<>();
-            list.getValue().forEach(item -> items.add(shown(item, reading)));
+            list.getValue().forEach(item -> items.add(shown(item, reading, mask)));
             return items;
         }
         return reading.shown((ScalarNode) node);

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** The differences between two configuration files, given as maps, lists and scalars without secrets. Pure. */
+/** The differences between two configuration files, given as maps, lists and scalars whose secrets print as a mask. Pure. */
 @NullMarked
 final class ConfigDiff {
     private static final int MAX_VALUE = 200;

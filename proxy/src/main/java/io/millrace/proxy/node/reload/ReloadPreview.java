@@ -98,10 +98,10 @@ public final class ReloadPreview {
         ConfigText text = reloads.running().text();
         InForce active = node.inForce();
         List<String> differences =
-                ConfigDiff.between(text.withoutSecrets(), read.text().withoutSecrets());
+                ConfigDiff.between(text.forComparison(), read.text().forComparison());
         Set<String> notes = new LinkedHashSet<>();
         if (differences.isEmpty() && !text.sha256().equals(read.text().sha256())) {
-            notes.add("the file differs only in comments, formatting or secrets");
+            notes.add("the file differs only in comments or formatting");
         }
         active.config().listeners().forEach(listener -> noteUnsampled(listener, next, notes));
         noteCookies(active.pools(), next, notes);

@@ -22,7 +22,7 @@ final class ConfigDiffTest {
     }
 
     private static Map<String, Object> tree(String text) {
-        return ((ConfigReader.Valid) ConfigReader.read("lb.yaml", text)).text().withoutSecrets();
+        return ((ConfigReader.Valid) ConfigReader.read("lb.yaml", text)).text().forComparison();
     }
 
     @Test
@@ -46,7 +46,8 @@ final class ConfigDiffTest {
 
     @Test
     void showsNoSecretAndNoComment() {
-        assertThat(to(FILE.replace("/one", "/two") + "# hunter2")).isEmpty();
+        assertThat(to(FILE.replace("/one", "/two") + "# hunter2"))
+                .containsExactly("~ alarms[chat].webhook: *** -> ***");
         assertThat(to(FILE.replace("chat,", "talk,")).toString())
                 .contains("***")
                 .doesNotContain("/one");
