@@ -111,8 +111,11 @@ final class ReloadCalls {
             case KEPT ->
                 print(
                         Tone.PLAIN,
-                        "the change stays: %d of %d requests and connections failed"
-                                .formatted(guard.failures(), guard.requests()));
+                        "the change stays: %d of %d requests and connections failed%s"
+                                .formatted(
+                                        guard.failures(),
+                                        guard.requests(),
+                                        guard.failures() == 0 ? "" : ", which is no significant rise"));
             case REVERTED -> print(Tone.BAD, "reverted: " + guard.detail() + "; the file still has the change");
             default -> print(Tone.BAD, "the change is not confirmed: " + guard.detail());
         }

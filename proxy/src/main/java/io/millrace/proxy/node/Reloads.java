@@ -72,7 +72,7 @@ public final class Reloads {
     private volatile GuardWindow window;
     /** Of the last change; null if that had no guard. */
     private volatile GuardReport guard;
-    /** How and why the last change was undone; null if it was not. */
+    /** How and why the last change was undone; null if it was not, or the file was reloaded since. */
     private volatile String undone;
 
     private volatile boolean heldForCluster;
@@ -201,7 +201,11 @@ public final class Reloads {
         next.warnings().forEach(warning -> LOG.warn("{}", warning));
         if (!host.serving() || next.text().sha256().equals(running.text().sha256())) {
             // Nothing to guard or undo. A certificate hook's SIGHUP must not replace the previous configuration.
-            return attempt(next, swap);
+            ReloadResult result = attempt(next, swap);
+            if (result.outcome() == Outcome.OK) {
+                undone = null;
+            }
+            return result;
         }
         // A change within a window shares its checkpoint and baseline, since the first change is not proven yet.
         GuardWindow open = window;

@@ -107,8 +107,10 @@ final class GuardedReloadsTest {
         assertThat(reloads.status().undone()).contains("listener web: 100 of 100");
         write("first", "");
         assertThat(reloads.status().fileDiffers()).isFalse();
+        reloads.reload();
         Files.delete(file);
         assertThat(reloads.status().fileDiffers()).isTrue();
+        assertThat(reloads.status().undone()).isNull();
     }
 
     @Test

@@ -202,7 +202,7 @@ public final class ClusterReload {
     private void undo(Rollout rollout) {
         ConfigReader.Valid previous = reloads.previousOrNull();
         if (before != null && isActive(before)) {
-            step(rollout, RolloutStep.UNDONE, "");
+            step(rollout, RolloutStep.UNDONE, "it was active already");
         } else if (before == null || previous == null || !previous.text().equals(before.text())) {
             step(rollout, RolloutStep.UNDO_FAILED, "it has restarted or reloaded since");
         } else {
