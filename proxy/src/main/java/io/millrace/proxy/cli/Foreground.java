@@ -128,8 +128,19 @@ final class Foreground {
             Reloads reloads = admin.begin(node, file, read);
             if (upgrades != null) {
                 upgrades.begin(node, admin, orders::askUpgrade, orders.stopAsked());
+                if (upgrades.isSuccessor()) {
+                    catchUp(orders, reloads);
+                }
             }
             obey(orders, node, reloads, file != null, upgrades);
+        }
+    }
+
+    /** While a successor started, reloads and log rotations went to its predecessor. */
+    private static void catchUp(Orders orders, Reloads reloads) {
+        orders.askReopenLogs();
+        if (reloads.status().fileDiffers()) {
+            orders.askReload();
         }
     }
 

@@ -157,6 +157,10 @@ public final class Node {
     /** The same for the successor in an upgrade, which takes no clients before {@link Inheritance#serve}. */
     public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance) throws NodeStartException {
         Transport.Choice transport = choose(config.node().transport());
+        if (inheritance.waiting() && transport.transport() != Transport.EPOLL) {
+            throw new NodeStartException("only the epoll transport can take over sockets"
+                    + " (expected: node.transport auto or epoll); restart the node instead");
+        }
         Node node;
         try {
             node = new Node(config, transport, inheritance, SecretsUpgrade.cookieSecret(inheritance));

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import java.util.concurrent.Future;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -71,8 +72,13 @@ final class Successor {
         return inheritance;
     }
 
-    /** Takes the state, and starts to serve. If it throws, this process has taken no client. */
-    void takeOver(List<UpgradePart> parts) throws IOException {
+    /**
+     * Takes the state, and starts to serve. If it throws, this process has taken no client.
+     *
+     * @param stop completes when a signal asks this process to stop
+     */
+    void takeOver(List<UpgradePart> parts, Future<?> stop) throws IOException {
+        requireNoStop(stop);
         for (UpgradePart part : parts) {
             part.reply(channel);
         }
@@ -80,7 +86,15 @@ final class Successor {
         receiveUntil(UpgradeProtocol.COPIED, parts);
         channel.send(TransferMessage.of(UpgradeProtocol.COPIED));
         receiveUntil(UpgradeProtocol.PAUSED, parts);
+        requireNoStop(stop);
         inheritance.serve();
+    }
+
+    /* Taking over and then stopping would leave no node. */
+    private static void requireNoStop(Future<?> stop) throws IOException {
+        if (stop.isDone()) {
+            throw new IOException("a signal has stopped the successor");
+        }
     }
 
     /** Takes the connections that move, and then the cluster and the state directory. It goes on alone if the predecessor dies. */

@@ -36,6 +36,7 @@ final class SuccessorProcess implements TransferSink {
     private volatile long pid;
     private long deadlineNanos;
     private Duration limit;
+    private String limitOption = " (--timeout)";
 
     /** The child keeps this process's directory, output and limits. */
     SuccessorProcess(Request request, List<String> arguments, Path socket) throws UpgradeFailure {
@@ -87,6 +88,7 @@ final class SuccessorProcess implements TransferSink {
     /** Gives the steps from here on this much time together. */
     void within(Duration next) {
         limit = next;
+        limitOption = "";
         deadlineNanos = NanoClock.now() + next.toNanos();
     }
 
@@ -112,7 +114,8 @@ final class SuccessorProcess implements TransferSink {
         }
         if (message.kind().equals(UpgradeProtocol.RESULT)) {
             Result result = Result.of(message);
-            throw new UpgradeFailure(result.exitCode(), "the successor cannot start:\n" + result.text());
+            String reason = result.text().replaceFirst("^millrace: ", "");
+            throw new UpgradeFailure(result.exitCode(), "the successor reports: " + reason);
         }
         return UpgradeProtocol.expect(step, message);
     }
@@ -144,7 +147,7 @@ final class SuccessorProcess implements TransferSink {
     /** Says what a failure of the channel means. */
     String explain(IOException failure) throws InterruptedException {
         if (failure instanceof SocketTimeoutException) {
-            return "did not respond within " + limit.toSeconds() + " s";
+            return "did not respond within " + limit.toSeconds() + " s" + limitOption;
         }
         if (!process.waitFor(EXIT_WAIT_SECONDS, TimeUnit.SECONDS)) {
             return "failed (" + failure.getMessage() + ")";

@@ -124,7 +124,7 @@ public final class Upgrades implements AutoCloseable {
         if (asSuccessor == null) {
             listen(wake);
         } else {
-            asSuccessor.takeOver(parts);
+            asSuccessor.takeOver(parts, stop);
             asSuccessor.finish(parts, () -> listen(wake));
         }
     }

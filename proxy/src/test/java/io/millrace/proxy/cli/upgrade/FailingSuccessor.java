@@ -1,5 +1,7 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.testing.Await;
+import java.util.function.Supplier;
 import io.millrace.proxy.cli.Main;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
@@ -21,7 +23,7 @@ public final class FailingSuccessor {
 
     /** The last message of each turn; the node speaks first. */
     private static final List<String> TURNS =
-            List.of("node", "warm", "offered", "started", "copied", "copied", "paused");
+            List.of("node", "warm", "offered", "started", "copied", "copied", "paused", "result");
 
     private FailingSuccessor() {}
 
@@ -30,12 +32,7 @@ public final class FailingSuccessor {
                 .bind(UnixDomainSocketAddress.of(System.getenv(UpgradeProtocol.PREDECESSOR_VARIABLE)));
         new Thread(() -> {
                     try {
-                        relay(new TransferChannel(server.accept()), Path.of(args[0]), args[1]);
-                        new ProcessBuilder(
-                                        "kill",
-                                        "-" + args[2],
-                                        String.valueOf(ProcessHandle.current().pid()))
-                                .start();
+                        relay(new TransferChannel(server.accept()), Path.of(args[0]), args[1], args[2]);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -44,7 +41,7 @@ public final class FailingSuccessor {
         Main.main(Arrays.copyOfRange(args, 3, args.length));
     }
 
-    private static void relay(TransferChannel successor, Path socket, String last) throws IOException {
+    private static void relay(TransferChannel successor, Path socket, String last, String signal) throws IOException {
         List<TransferChannel> sides = List.of(TransferChannel.connect(socket), successor);
         sides.forEach(side -> side.timeout(Duration.ofMinutes(1)));
         for (int turn = 0; turn < TURNS.size(); turn++) {
@@ -52,7 +49,13 @@ public final class FailingSuccessor {
                 TransferMessage message = sides.get(turn % 2).receive();
                 kind = message.kind();
                 if (kind.equals(last)) {
-                    return;
+                    long pid = ProcessHandle.current().pid();
+                    new ProcessBuilder("kill", "-" + signal, String.valueOf(pid)).start();
+                    if (!signal.equals("TERM")) {
+                        return;
+                    }
+                    Supplier<String> log = () -> KernelFiles.text(Path.of("/proc/self/fd/1"));
+                    Await.until(Duration.ofMinutes(1), log, () -> log.get().contains("SIGTERM: stopping"));
                 }
                 sides.get(1 - turn % 2).send(message);
             }

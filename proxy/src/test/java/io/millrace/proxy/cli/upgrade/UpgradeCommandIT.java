@@ -3,6 +3,8 @@ package io.millrace.proxy.cli.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.StandardCopyOption;
+import java.io.Writer;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.cli.Main;
 import io.millrace.proxy.testing.Await;
@@ -209,6 +211,8 @@ final class UpgradeCommandIT {
         assertFailed(upgrade(), 2, "lb.yaml:2:");
         Files.writeString(file, config + "admin: { bind: \"" + backend.address() + "\" }");
         assertFailed(upgrade(), 1, "admin: cannot bind");
+        Files.writeString(file, config.replace("workers: 2", "transport: nio"));
+        assertFailed(upgrade(), 1, "only the epoll transport can take over");
         Files.writeString(file, config);
         String killed = "was killed (SIGKILL, perhaps for lack of memory) while it ";
         assertFailed(upgradeTo("warm", "KILL"), 1, killed + "read the file");
@@ -217,6 +221,36 @@ final class UpgradeCommandIT {
         assertFailed(upgradeTo("copied", "KILL"), 1, killed + "copied the state");
         assertFailed(upgradeTo("paused", "KILL"), 1, "while it took over the sockets");
         assertFailed(upgradeTo("paused", "STOP"), 1, "did not respond within 5 s while it took over the sockets");
+    }
+
+    @Test
+    void aSuccessorThatIsToldToStopDoesNotTakeOver() throws Exception {
+        start(Map.of());
+
+        assertFailed(upgradeTo("paused", "TERM"), 1, "a signal has stopped the successor");
+
+        try (RawClient client = RawClient.connect(web)) {
+            assertThat(client.exchange(GET).text()).isEqualTo("hello");
+        }
+    }
+
+    @Test
+    void aChangeOfTheFileDuringAnUpgradeIsNotLost() throws Exception {
+        start(Map.of());
+        Path changed = Files.writeString(
+                directory.resolve("next.yaml"), config + "admin: { bind: \"127.0.0.1:" + ReservedPort.next() + "\" }");
+        Files.delete(file);
+        new ProcessBuilder("mkfifo", file.toString()).start().waitFor();
+        CompletableFuture<Outcome> outcome = CompletableFuture.supplyAsync(this::upgrade);
+
+        // The pipe opens when the successor reads it.
+        try (Writer pipe = Files.newBufferedWriter(file)) {
+            pipe.write(config);
+            Files.move(changed, file, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        assertThat(outcome.join().exitCode()).as(this::log).isZero();
+        Await.until(BOUND, this::log, () -> log().contains("admin on 127.0.0.1:"));
     }
 
     @Test
