@@ -24,6 +24,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -54,11 +55,22 @@ final class Foreground {
      * @param arguments those of this process, for its successor
      */
     static int run(Path file, List<String> arguments, PrintWriter err) throws InterruptedException {
-        try (Upgrades upgrades = new Upgrades(file, arguments, System.getenv())) {
+        return run(file, arguments, System.getenv(), err, NOBODY);
+    }
+
+    /** @param started called when the node takes connections, with what ends it */
+    static int run(
+            Path file,
+            List<String> arguments,
+            Map<String, String> environment,
+            PrintWriter err,
+            Consumer<Orders> started)
+            throws InterruptedException {
+        try (Upgrades upgrades = new Upgrades(file, arguments, environment)) {
             StringWriter failure = new StringWriter();
             PrintWriter failures = new PrintWriter(failure);
             ConfigReader.Valid read = ConfigFile.readToRunOrNull(file, failures);
-            int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, NOBODY, upgrades);
+            int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, started, upgrades);
             err.print(failure);
             err.flush();
             if (exitCode != ExitCode.FINE) {
@@ -66,12 +78,6 @@ final class Foreground {
             }
             return exitCode;
         }
-    }
-
-    /** Runs {@code file}, as {@link #run(Path, ConfigReader.Valid, PrintWriter, Consumer)} does; its problems are told on {@code err}. */
-    static int run(Path file, PrintWriter err, Consumer<Orders> started) throws InterruptedException {
-        ConfigReader.Valid read = ConfigFile.readToRunOrNull(file, err);
-        return read == null ? ExitCode.MISUSED : run(file, read, err, started);
     }
 
     /**

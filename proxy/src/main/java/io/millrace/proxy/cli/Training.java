@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -60,6 +62,7 @@ public final class Training {
 
     /** The process; with any argument it shows a node of a cluster. Errors: leaves with 1 when nothing could be shown. */
     public static void main(String[] args) throws InterruptedException {
+        ProcessLaunch.avoidSpawnHelper();
         LogProvider.announce();
         Logger log = LoggerFactory.getLogger(Training.class);
         log.info("{}; {}", Main.isPlainRun(args), Versions.lines());
@@ -84,7 +87,10 @@ public final class Training {
         Path file = Files.createTempFile(PREFIX, ".yaml");
         try {
             Files.writeString(file, configuration);
-            if (Foreground.run(file, new PrintWriter(System.err, true), started) != ExitCode.FINE) {
+            Map<String, String> environment =
+                    Map.of("MILLRACE_RUNTIME_DIR", file.getParent().toString());
+            if (Foreground.run(file, List.of(), environment, new PrintWriter(System.err, true), started)
+                    != ExitCode.FINE) {
                 throw new IOException("the node did not run");
             }
         } finally {

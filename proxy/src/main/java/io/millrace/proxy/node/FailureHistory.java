@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import java.util.stream.Collectors;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.util.ArrayDeque;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,6 +1,5 @@
 package io.millrace.proxy.cli.upgrade;
 
-import java.util.concurrent.Future;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

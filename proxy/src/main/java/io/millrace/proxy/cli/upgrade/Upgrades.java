@@ -208,7 +208,7 @@ public final class Upgrades implements AutoCloseable {
             predecessor.release();
             closeSocket();
             if (node.admission().open() > 0) {
-                asked.progress("%d connections cannot move yet; the old process serves them for up to %d s"
+                asked.progress("connections that cannot move yet: %d; the old process serves them for up to %d s"
                         .formatted(node.admission().open(), drain.toSeconds()));
             }
             asked.finish(

@@ -33,7 +33,8 @@ final class RingCancellation {
     /** Takes effect when the ring next submits. */
     void cancelAll() {
         short none = 0;
-        registration.submit(new IoUringIoOps(ASYNC_CANCEL, (byte) 0, none, -1, 0, 0, 0, CANCEL_ANY, 0L, none, none, 0, 0));
+        registration.submit(
+                new IoUringIoOps(ASYNC_CANCEL, (byte) 0, none, -1, 0, 0, 0, CANCEL_ANY, 0L, none, none, 0, 0));
     }
 
     @SuppressWarnings("try")

@@ -1,10 +1,9 @@
 package io.millrace.proxy.cli.upgrade;
 
-import io.millrace.proxy.testing.Await;
-import java.util.function.Supplier;
 import io.millrace.proxy.cli.Main;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A real successor that sends itself a signal when a chosen message of the protocol is due. It stands between the predecessor's socket
