@@ -39,6 +39,7 @@ final class BatchedUdpSocket implements BoundPort {
     private static final int MSG_DONTWAIT = 0x40;
     private static final int MSG_WAITFORONE = 0x10000;
     private static final int SHUT_RD = 0;
+    private static final int F_SETFL = 4;
     private static final int EAGAIN = 11;
     private static final long ERROR_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -150,7 +151,10 @@ final class BatchedUdpSocket implements BoundPort {
     private void serveBatch(int flags) {
         int received = Libc.recvmmsg(fd, batch.queryHeaders(), DatagramBatch.CAPACITY, flags, 0);
         if (received < 0) {
-            if (Libc.errno() != EAGAIN) {
+            if (Libc.errno() == EAGAIN) {
+                // A successor that receives the socket makes it non-blocking, for both processes.
+                Libc.fcntl(fd, F_SETFL, 0);
+            } else {
                 // A signal or a shortage of kernel memory; both pass.
                 LockSupport.parkNanos(ERROR_PAUSE_NANOS);
             }

@@ -68,6 +68,8 @@ final class Libc {
 
     static native int sendmmsg(int fd, long messages, int count, int flags);
 
+    static native int fcntl(int fd, int command, int argument);
+
     static native int shutdown(int fd, int how);
 
     static native int close(int fd);

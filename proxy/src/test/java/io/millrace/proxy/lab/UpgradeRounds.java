@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 final class UpgradeRounds {
     private static final Path LAUNCHER = Packages.CHECKOUT.resolve("bin/millrace");
     private static final Duration PAUSE = Duration.ofMillis(5);
+    private static final Duration BURST_PAUSE = Duration.ofMillis(200);
     private static final Pattern H2LOAD_TOTALS = Pattern.compile("(\\d+) started, \\d+ done, (\\d+) succeeded");
     private static final int LASTING_CONNECTIONS = 4;
 
@@ -130,8 +131,12 @@ final class UpgradeRounds {
 
     private void upgradeUnderLoad(int rounds, PsqlProcess psql, ChatClient chat) throws Exception {
         DnsClient dns = new DnsClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), 5300));
+        // Paced, because on a saturated machine the stalls would measure the scheduler.
+        Path pace = Files.writeString(directory.resolve("pace.lua"), "function delay() return 5 end");
         try (ChildProcess wrk = Shell.HOST.start(
-                        "exec \"$1\" -t1 -c16 -d900s --timeout 60s http://127.0.0.1:8080/text", Programs.wrk());
+                        "exec \"$1\" -t1 -c16 -d900s --timeout 60s -s \"$2\" http://127.0.0.1:8080/text",
+                        Programs.wrk(),
+                        pace);
                 RepeatingClient statements = new RepeatingClient(
                         "psql",
                         PAUSE,
@@ -151,7 +156,7 @@ final class UpgradeRounds {
                     assertThat(get(8080, "/text")).isEqualTo(200);
                     assertThat(get(9900, "/ready")).isEqualTo(200);
                 });
-                RepeatingClient bursts = new RepeatingClient("h2load", PAUSE, number -> sendHttp2Burst())) {
+                RepeatingClient bursts = new RepeatingClient("h2load", BURST_PAUSE, number -> sendHttp2Burst())) {
             List<RepeatingClient> clients = List.of(statements, messages, queries, connections, bursts);
             clients.forEach(RepeatingClient::awaitProgress);
             List<Long> stalls = new ArrayList<>();

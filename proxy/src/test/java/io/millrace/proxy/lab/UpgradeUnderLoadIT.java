@@ -21,23 +21,23 @@ final class UpgradeUnderLoadIT {
 
     @Test
     void twoUpgradesLoseNothing() throws Exception {
-        run(2, MillraceProgram.QUICK_START);
+        run(2, "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START);
     }
 
     @Test
     @Tag("upgrade")
     void twentyUpgradesLoseNothing() throws Exception {
-        run(20, "");
+        run(20, "MILLRACE_ARCHIVE=now");
     }
 
-    private void run(int rounds, String nodeOptions) throws Exception {
+    private void run(int rounds, String launcherVariable) throws Exception {
         Shell isolated = Shell.HOST.through("unshare", "--net", "--pid", "--kill-child", "--mount-proc");
         assumeTrue(isolated.attempt("true").exit() == 0, "needs root, for network and PID namespaces");
         String java = System.getProperty("java.home");
         Shell.Result result = isolated.through(
                         "env",
                         "MILLRACE_JAVA=" + java,
-                        "MILLRACE_JVM_OPTS=" + nodeOptions,
+                        launcherVariable,
                         "MILLRACE_RUNTIME_DIR=" + directory.resolve("run"),
                         "CLASSPATH=" + System.getProperty("java.class.path"))
                 .attempt(

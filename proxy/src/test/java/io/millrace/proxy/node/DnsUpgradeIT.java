@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.DnsClient;
@@ -17,7 +18,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +89,20 @@ class DnsUpgradeIT {
         }
     }
 
+    /** A thread whose socket has become non-blocking would spin instead. */
+    private static boolean udpThreadsSleep() {
+        List<String> states = new ArrayList<>();
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
+            for (Path thread : threads) {
+                states.add(Files.readString(thread.resolve("stat")));
+            }
+        } catch (IOException threadEnded) {
+            return false;
+        }
+        states.removeIf(state -> !state.contains("(millrace-dns-ud)"));
+        return !states.isEmpty() && states.stream().allMatch(state -> state.contains(") S "));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "127.0.0.1, 3, 127.0.0.1, 1",
@@ -101,10 +121,12 @@ class DnsUpgradeIT {
         expect(GtmSetup.EAST, server);
         failing.fail();
         expect(GtmSetup.EAST, server);
+        Await.until("idle UDP threads", DnsUpgradeIT::udpThreadsSleep);
 
         Node node = nodes.upgrade(old, next);
 
         expect(GtmSetup.WEST, server);
+        Await.until("idle UDP threads", DnsUpgradeIT::udpThreadsSleep);
         node.reload(config(nextWorkers, after + ":" + port, "east"));
         expect(GtmSetup.EAST, server);
     }
