@@ -127,7 +127,12 @@ class UndoReloadIT {
         awaitSessions();
         node.edit(alarm + text.replace(one.address() + "\", \"" + two.address(), broken.address()));
 
-        String output = under(this::whoServesTheUsers, ctlInBackground(node, 1, "reload --guard 10m"));
+        CompletableFuture<String> guarded = ctlInBackground(node, 1, "reload --guard 10m");
+        awaitValue(node, "/reload/status", "/guard/state", "watching");
+        // Too few for a revert. Another user causes that, since a request during the revert may move its client.
+        IntStream.range(0, 5).forEach(user -> get(node, "/api", user));
+
+        String output = under(() -> get(node, "/api", 20), guarded);
 
         assertThat(output).contains("reverted: listener web: ");
         assertThat(whoServesTheUsers()).isEqualTo(before);

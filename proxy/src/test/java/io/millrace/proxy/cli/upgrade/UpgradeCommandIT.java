@@ -67,8 +67,8 @@ final class UpgradeCommandIT {
         environment =
                 Map.of(SocketDirectories.VARIABLE, directory.resolve("run").toString());
         config = """
-                node: { workers: 2, state-dir: state }
-                listeners: [ { name: web, bind: "127.0.0.1:%d", protocol: http, pool: p } ]
+                node: { workers: 2, state-dir: state, shutdown-grace: 5m }
+                listeners: [ { name: web, bind: "127.0.0.1:%d", protocol: http, pool: p, timeouts: { request-head: 10m } } ]
                 pools: [ { name: p, endpoints: [ "%s" ] } ]
                 """.formatted(web.getPort(), backend.address());
         file = Files.writeString(directory.resolve("lb.yaml"), config);
