@@ -44,6 +44,9 @@ final class Foreground {
     /** No client waits for a successor, and it gets the full load at once. */
     private static final int SUCCESSOR_WARM_UP_FACTOR = 7;
 
+    /** Otherwise the first HTTP/2 client would stall the moved connections of its worker while classes load. */
+    private static final int SUCCESSOR_HTTP2_REQUESTS = 100;
+
     /** Why a constant: so that a training makes it too, which spares a start of the process from doing so. */
     private static final Consumer<Orders> NOBODY = orders -> {};
 
@@ -104,7 +107,7 @@ final class Foreground {
             EnvironmentProxy.problems().forEach(problem -> LOG.warn("{}", problem));
             Orders orders = new Orders();
             Signals.obey(orders, Foreground::leaveAtOnce);
-            rehearse(read.config(), upgrades != null && upgrades.isSuccessor() ? SUCCESSOR_WARM_UP_FACTOR : 1);
+            rehearse(read.config(), upgrades != null && upgrades.isSuccessor());
             run(file, read, orders, started, upgrades);
             return ExitCode.FINE;
         } catch (IOException lost) {
@@ -151,7 +154,12 @@ final class Foreground {
     }
 
     /** Why: so that the first clients do not wait for what the JVM does the first time. docs/internals/decisions/0014-quick-start.md */
-    private static void rehearse(Config config, int factor) {
+    private static void rehearse(Config config, boolean successor) {
+        int factor = successor ? SUCCESSOR_WARM_UP_FACTOR : 1;
+        boolean http2 = successor
+                && config.listeners().stream()
+                        .anyMatch(listener ->
+                                listener.http2() != null && listener.http2().enabled());
         int exchanges = factor * Integer.getInteger("millrace.rehearsal.exchanges", EXCHANGES);
         if (exchanges <= 0 || config.listeners().isEmpty()) {
             return;
@@ -159,7 +167,8 @@ final class Foreground {
         long beganNanos = NanoClock.now();
         try {
             int done = LogSetup.silently(
-                    () -> new Rehearsal(config.node().transport(), false, exchanges, factor * REHEARSAL_NANOS).run());
+                    () -> new Rehearsal(config.node().transport(), false, exchanges, factor * REHEARSAL_NANOS)
+                            .run(http2 ? SUCCESSOR_HTTP2_REQUESTS : 0));
             LOG.info(
                     "warmed up by {} exchanges with itself in {} ms", done, (NanoClock.now() - beganNanos) / 1_000_000);
         } catch (IOException failed) {

@@ -61,10 +61,18 @@ public final class Rehearsal {
      * <p>Errors: {@link IOException} when loopback does not work as expected; everything is closed then as well.
      */
     public int run() throws IOException {
+        return run(0);
+    }
+
+    /** As {@link #run()}, after some HTTP/2 requests that count towards neither limit. */
+    public int run(int http2Requests) throws IOException {
         try (LoopbackServer server = new LoopbackServer(patienceMillis())) {
-            Node node = start(server.port());
+            Node node = start(server.port(), http2Requests > 0);
             try {
-                return exchange(node, server);
+                if (http2Requests > 0) {
+                    Http2Rehearsal.run(node.addresses("http").get(0), server, http2Requests);
+                }
+                return http2Requests + exchange(node, server);
             } finally {
                 node.stop(Duration.ZERO);
             }
@@ -75,9 +83,9 @@ public final class Rehearsal {
         return Math.max(leastPatienceMillis, (int) TimeUnit.NANOSECONDS.toMillis(limitNanos));
     }
 
-    private Node start(int serverPort) throws IOException {
+    private Node start(int serverPort, boolean http2) throws IOException {
         try {
-            return Node.start(configuration(serverPort));
+            return Node.start(configuration(serverPort, http2));
         } catch (NodeStartException refused) {
             throw new IOException(refused.getMessage(), refused);
         }
@@ -105,17 +113,17 @@ public final class Rehearsal {
         return done;
     }
 
-    private Config configuration(int serverPort) {
+    private Config configuration(int serverPort, boolean http2) {
         String text = """
                 node: { name: rehearsal, workers: 1, transport: %s, state-dir: off }
                 listeners:
-                  - { name: http, bind: "127.0.0.1:0", protocol: http, pool: here }
+                  - { name: http, bind: "127.0.0.1:0", protocol: http, pool: here, http2: { enabled: %s } }
                   - { name: tcp, bind: "127.0.0.1:0", protocol: tcp, pool: here }
                 pools:
                   - name: here
                     zones:
                       - { name: here, role: primary, endpoints: [ "127.0.0.1:%d" ] }
-                """.formatted(transport.name().toLowerCase(Locale.ROOT), serverPort);
+                """.formatted(transport.name().toLowerCase(Locale.ROOT), http2 ? "on" : "off", serverPort);
         return ((ConfigReader.Valid) ConfigReader.read("rehearsal", watching ? text + WATCHED : text)).config();
     }
 

@@ -22,6 +22,12 @@ final class RehearsalIT {
     }
 
     @Test
+    void addsHttp2Requests() throws Exception {
+        assertThat(new Rehearsal(Transport.AUTO, false, 4, TimeUnit.SECONDS.toNanos(20)).run(3))
+                .isEqualTo(3 + 4 + 1);
+    }
+
+    @Test
     void endsWhenItsTimeIsUp() throws Exception {
         assertThat(new Rehearsal(
                                 Transport.AUTO,
