@@ -30,15 +30,25 @@ public final class FailingSuccessor {
     public static void main(String[] args) throws Exception {
         ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(System.getenv(UpgradeProtocol.PREDECESSOR_VARIABLE)));
-        new Thread(() -> {
-                    try {
-                        relay(new TransferChannel(server.accept()), Path.of(args[0]), args[1], args[2]);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                })
-                .start();
+        Thread relay = new Thread(() -> {
+            try {
+                relay(new TransferChannel(server.accept()), Path.of(args[0]), args[1], args[2]);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        relay.start();
+        // The successor's last message must get through before its process exits.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitEnd(relay)));
         Main.main(Arrays.copyOfRange(args, 3, args.length));
+    }
+
+    private static void awaitEnd(Thread relay) {
+        try {
+            relay.join(30_000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static void relay(TransferChannel successor, Path socket, String last, String signal) throws IOException {

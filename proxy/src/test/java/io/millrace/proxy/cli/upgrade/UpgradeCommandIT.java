@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.cli.Main;
+import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.NotifySocket;
@@ -107,8 +108,18 @@ final class UpgradeCommandIT {
         builder.environment().putAll(more);
         Process node = builder.start();
         processes.add(node.toHandle());
-        Await.until(BOUND, this::log, () -> !ownSockets().isEmpty());
+        Await.until(BOUND, this::log, () -> ownSockets().stream().anyMatch(UpgradeCommandIT::greets));
         return node;
+    }
+
+    /** The socket's file exists before the node listens on it. */
+    private static boolean greets(Path socket) {
+        try (TransferChannel channel = TransferChannel.connect(socket)) {
+            channel.receive().discard();
+            return true;
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     private List<Path> ownSockets() {
