@@ -62,6 +62,14 @@ final class Programs {
         return find("chromedriver", "chromium-driver");
     }
 
+    static String node() {
+        return find("node", "nodejs");
+    }
+
+    static String npm() {
+        return find("npm", "npm");
+    }
+
     /** Skips the test if the program is missing, because Debian has no package of it. */
     static String oauth2Proxy() {
         return search("oauth2-proxy").orElseGet(() -> Assumptions.abort("oauth2-proxy is not on the PATH"));
