@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.policy.compression;
 
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import io.millrace.proxy.traffic.policy.AcceptedEncodings;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
@@ -32,6 +34,8 @@ final class Compression implements ResponseFilter {
                     "Accept-Ranges", "Content-Digest", "Content-MD5", "Digest", "Repr-Digest")
             .map(HeaderName::of)
             .toList();
+
+    private static final List<ContentCoding> OFFERED = List.of(ContentCoding.GZIP);
 
     private final CompressionConfig config;
     private final PolicyCounter compressed;
@@ -92,7 +96,7 @@ final class Compression implements ResponseFilter {
     }
 
     private static boolean wantsGzip(Head request) {
-        return AcceptEncoding.wantsGzip(request.list(ACCEPT_ENCODING)) && !forbidsTransform(request);
+        return AcceptedEncodings.best(request, OFFERED) != null && !forbidsTransform(request);
     }
 
     private static boolean forbidsTransform(Head head) {

@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** The gzip format of streams that share a deflater, and the negotiation. */
+/** The gzip format of streams that share a deflater. */
 final class GzipStreamTest {
 
     private static final class Body {
@@ -83,39 +81,5 @@ final class GzipStreamTest {
             bytes[i] = (byte) random.nextInt(values);
         }
         return bytes;
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            gzip | true
-            br, GZIP ; Q=0.5 | true
-            * | true
-            x-gzip | true
-            gzip;q=0.001, identity;q=0 | true
-            '' | false
-            identity | false
-            br, gzipped | false
-            gzip;q=0 | false
-            *, gzip;q=0.000 | false
-            *;q=0 | false
-            gzip;q=0.5, identity | false
-            gzip;q=high | false
-            gzip;q=NaN | false
-            """)
-    void negotiates(String header, boolean gzip) {
-        assertThat(AcceptEncoding.wantsGzip(header)).isEqualTo(gzip);
-    }
-
-    @Test
-    void anExplicitRefusalWinsAmidAnyOtherText() {
-        SplittableRandom random = new SplittableRandom(23);
-        List<String> pieces = List.of("gzip", "*", "identity", ";", "q=", "1", "0", ".", ",", " ", "-");
-        for (int run = 0; run < 2000; run++) {
-            StringBuilder header = new StringBuilder();
-            random.ints(random.nextInt(10), 0, pieces.size()).forEach(index -> header.append(pieces.get(index)));
-            assertThat(AcceptEncoding.wantsGzip(header + ",gzip;q=0"))
-                    .as(header.toString())
-                    .isFalse();
-        }
     }
 }

@@ -1,0 +1,163 @@
+package io.millrace.proxy.traffic.policy;
+
+import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The choice of a content coding by a request's {@code Accept-Encoding} headers. It allocates nothing.
+ *
+ * <p>Spec: RFC 9110 section 12.5.3. A request without the header gets no coding. If a coding is listed twice, the last
+ * weight counts. A malformed weight counts as a refusal, since an uncompressed response is always safe.
+ */
+@NullMarked
+public final class AcceptedEncodings {
+
+    private static final HeaderName ACCEPT_ENCODING = HeaderName.of("Accept-Encoding");
+    private static final ContentCoding[] CODINGS = ContentCoding.values();
+
+    /* The weights are packed into a long: a slot for each coding, then two more. A slot holds its weight plus one. */
+    private static final int ANY = CODINGS.length;
+    private static final int IDENTITY = ANY + 1;
+    private static final int SLOT_BITS = 10;
+    private static final long SLOT_MASK = (1 << SLOT_BITS) - 1;
+
+    private static final int UNLISTED = -1;
+    private static final int FULL_WEIGHT = 1000;
+
+    private AcceptedEncodings() {}
+
+    /**
+     * The offered coding with the highest weight, or null if the client accepts none or prefers {@code identity}.
+     *
+     * @param offered in the server's order of preference, which decides between equal weights
+     */
+    public static @Nullable ContentCoding best(Head request, List<ContentCoding> offered) {
+        long weights = weights(request);
+        ContentCoding best = null;
+        int bestWeight = 0;
+        for (int i = 0; i < offered.size(); i++) {
+            ContentCoding coding = offered.get(i);
+            int listed = weight(weights, slot(coding));
+            int weight = listed == UNLISTED ? weight(weights, ANY) : listed;
+            if (weight > bestWeight) {
+                best = coding;
+                bestWeight = weight;
+            }
+        }
+        return bestWeight >= weight(weights, IDENTITY) ? best : null;
+    }
+
+    private static int weight(long weights, int slot) {
+        return (int) ((weights >>> (slot * SLOT_BITS)) & SLOT_MASK) - 1;
+    }
+
+    private static long weights(Head request) {
+        byte[] bytes = request.bytes();
+        long weights = 0;
+        for (int field = 0; field < request.fieldCount(); field++) {
+            if (request.dropped(field) || !ACCEPT_ENCODING.matches(request, field)) {
+                continue;
+            }
+            int end = request.valueEnd(field);
+            int from = request.valueStart(field);
+            while (from < end) {
+                int to = indexOf(bytes, from, end, ',');
+                int semicolon = indexOf(bytes, from, to, ';');
+                int slot = slot(bytes, skipSpaces(bytes, from, semicolon), trimSpaces(bytes, from, semicolon));
+                if (slot != UNLISTED) {
+                    long weight = semicolon == to ? FULL_WEIGHT : thousandths(bytes, semicolon + 1, to);
+                    weights = (weights & ~(SLOT_MASK << (slot * SLOT_BITS))) | ((weight + 1) << (slot * SLOT_BITS));
+                }
+                from = to + 1;
+            }
+        }
+        return weights;
+    }
+
+    private static int slot(ContentCoding coding) {
+        return switch (coding) {
+            case ZSTD -> 0;
+            case BROTLI -> 1;
+            case GZIP -> 2;
+        };
+    }
+
+    private static int slot(byte[] bytes, int from, int to) {
+        for (ContentCoding coding : CODINGS) {
+            if (is(bytes, from, to, coding.token())) {
+                return slot(coding);
+            }
+        }
+        if (is(bytes, from, to, "x-gzip")) {
+            return slot(ContentCoding.GZIP);
+        }
+        if (is(bytes, from, to, "identity")) {
+            return IDENTITY;
+        }
+        return is(bytes, from, to, "*") ? ANY : UNLISTED;
+    }
+
+    /** Reads {@code q=0.5}. Some clients leave out the zero or send more than three decimals. */
+    private static int thousandths(byte[] bytes, int start, int end) {
+        int from = skipSpaces(bytes, start, end);
+        int to = trimSpaces(bytes, from, end);
+        if (to - from < 3 || !is(bytes, from, from + 2, "q=")) {
+            return 0;
+        }
+        int at = from + 2;
+        int weight = 0;
+        if (bytes[at] == '0' || bytes[at] == '1') {
+            weight = (bytes[at++] - '0') * FULL_WEIGHT;
+        }
+        if (at < to && bytes[at++] != '.') {
+            return 0;
+        }
+        for (int unit = FULL_WEIGHT / 10; at < to; at++, unit /= 10) {
+            if (bytes[at] < '0' || bytes[at] > '9') {
+                return 0;
+            }
+            weight += (bytes[at] - '0') * unit;
+        }
+        return weight <= FULL_WEIGHT ? weight : 0;
+    }
+
+    private static boolean is(byte[] bytes, int from, int to, String lowerCase) {
+        if (to - from != lowerCase.length()) {
+            return false;
+        }
+        for (int i = from; i < to; i++) {
+            int octet = bytes[i] >= 'A' && bytes[i] <= 'Z' ? bytes[i] + ('a' - 'A') : bytes[i];
+            if (octet != lowerCase.charAt(i - from)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int indexOf(byte[] bytes, int from, int to, char wanted) {
+        int at = from;
+        while (at < to && bytes[at] != wanted) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int skipSpaces(byte[] bytes, int from, int to) {
+        int at = from;
+        while (at < to && (bytes[at] == ' ' || bytes[at] == '\t')) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int trimSpaces(byte[] bytes, int from, int to) {
+        int at = to;
+        while (at > from && (bytes[at - 1] == ' ' || bytes[at - 1] == '\t')) {
+            at--;
+        }
+        return at;
+    }
+}
