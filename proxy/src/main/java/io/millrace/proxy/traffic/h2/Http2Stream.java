@@ -104,6 +104,13 @@ public abstract class Http2Stream {
         return hasUnsent() || awaitsRoom;
     }
 
+    /** What the windows of the stream and its connection allow now. */
+    public final int sendWindowBytes() {
+        return connection == null
+                ? 0
+                : Math.min(sendWindow.bytes(), connection.output.window().bytes());
+    }
+
     /** Bytes that wait for room. */
     public final int unsentBytes() {
         return unsent == null ? 0 : unsent.readableBytes();

@@ -53,6 +53,11 @@ interface DownstreamStream {
     /** Whether more of the answer may be written; if not, {@link Exchange#onDownstreamWritable} follows. */
     boolean writable();
 
+    /** How much of a local body to write at once, so that little of it has to be copied and wait. */
+    default int pieceBytes() {
+        return StreamedBody.MAX_PIECE_BYTES;
+    }
+
     /** Whether the request or its response waits for the listener's bandwidth group now. */
     default boolean throttled() {
         return false;

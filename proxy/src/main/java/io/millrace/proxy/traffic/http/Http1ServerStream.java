@@ -284,6 +284,11 @@ final class Http1ServerStream implements DownstreamStream {
     }
 
     @Override
+    public int pieceBytes() {
+        return Math.min(StreamedBody.MAX_PIECE_BYTES, connection.settings.bufferBytes());
+    }
+
+    @Override
     public boolean throttled() {
         return socket.throttled();
     }

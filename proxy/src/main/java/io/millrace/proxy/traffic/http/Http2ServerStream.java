@@ -58,6 +58,9 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
 
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Pieces do not shrink further with the window, so that a client that opens it by a few bytes counts as a flood. */
+    private static final int MIN_PIECE_BYTES = 4096;
+
     /** The heap of a stream with its exchange. */
     static final int OBJECT_BYTES = 1280;
 
@@ -423,6 +426,12 @@ final class Http2ServerStream extends Http2Stream implements DownstreamStream {
     @Override
     public void flushAnswer() {
         flush();
+    }
+
+    @Override
+    public int pieceBytes() {
+        int most = Math.min(StreamedBody.MAX_PIECE_BYTES, settings.bufferBytes());
+        return Math.min(most, Math.max(MIN_PIECE_BYTES, sendWindowBytes()));
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Responder implements BodyTransform.Output {
 
     private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
+    private static final int TRANSFORMED_PIECE_BYTES = 16 * 1024;
 
     private final HttpWorker http;
     private final DownstreamStream downstream;
@@ -79,21 +80,25 @@ final class Responder implements BodyTransform.Output {
                 ? LocalResponse.grpc(Http2Answer.grpcStatus(response.status()), error)
                 : response;
         BodySource source = response.source();
+        ByteBuf shared = response.shared();
         ResponseHead head = http.takeResponseHead();
         try {
             sent.writeTo(head);
-            if (source != null) {
+            if (source != null || (shared != null && shared.readableBytes() > downstream.pieceBytes())) {
                 streamed = new StreamedBody(http.worker(), this, source, head.contentLength(), listener);
             }
             HttpDate.addTo(head);
-            return !writeLocal(head, Objects.requireNonNull(filter(head, sent, localFraming(head), null)));
+            return !writeLocal(head, Objects.requireNonNull(filter(head, sent, localFraming(head, sent), null)));
         } finally {
             http.giveBack(head);
+            if (shared != null) {
+                shared.release();
+            }
         }
     }
 
-    private BodyFraming localFraming(ResponseHead head) {
-        return head.contentLength() < 0 ? BodyFraming.NONE : head.framing(toHead);
+    private BodyFraming localFraming(ResponseHead head, LocalResponse local) {
+        return head.contentLength() < 0 && local.source() == null ? BodyFraming.NONE : head.framing(toHead);
     }
 
     /** Returns the local response to send, which a filter may have replaced; null for the backend's. */
@@ -127,19 +132,21 @@ final class Responder implements BodyTransform.Output {
 
     /** Returns whether a streamed body follows. */
     private boolean writeLocal(ResponseHead head, LocalResponse local) {
-        BodyFraming framing = localFraming(head);
+        BodyFraming framing = localFraming(head, local);
         downstream.answerHead(head, transform == null ? framing : BodyFraming.CHUNKED);
         if (framing == BodyFraming.NONE || head.contentLength() == 0) {
             return false;
         }
-        if (local.source() != null) {
-            resume();
-            return true;
+        ByteBuf shared = local.shared();
+        if (streamed != null && (shared != null || local.source() != null)) {
+            return !streamed.begin(shared);
         }
         byte[] body = local.body();
-        ByteBuf data = http.worker().allocator().directBuffer(body.length).writeBytes(body);
+        ByteBuf data = shared != null
+                ? shared.retainedDuplicate()
+                : http.worker().allocator().directBuffer(body.length).writeBytes(body);
         try {
-            data(data, body.length);
+            data(data, data.readableBytes());
         } finally {
             data.release();
         }
@@ -181,6 +188,11 @@ final class Responder implements BodyTransform.Output {
         return !downstream.writable();
     }
 
+    /** How much of a local body to pass to {@link #data} at once. A transform takes time, so it gets less. */
+    int pieceBytes() {
+        return Math.min(downstream.pieceBytes(), transform == null ? Integer.MAX_VALUE : TRANSFORMED_PIECE_BYTES);
+    }
+
     /** No more of the body is available for now. */
     void flush() {
         if (transform != null) {
@@ -192,7 +204,7 @@ final class Responder implements BodyTransform.Output {
     /** Continues a streamed body, now that the client has room. */
     void resume() {
         if (streamed != null) {
-            streamed.read();
+            streamed.resume();
         }
     }
 
@@ -222,6 +234,6 @@ final class Responder implements BodyTransform.Output {
     }
 
     int heldBytes() {
-        return transform == null ? 0 : transform.heldBytes();
+        return (transform == null ? 0 : transform.heldBytes()) + (streamed == null ? 0 : streamed.heldBytes());
     }
 }

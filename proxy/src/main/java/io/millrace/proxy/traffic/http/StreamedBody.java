@@ -1,22 +1,37 @@
 package io.millrace.proxy.traffic.http;
 
+import static java.util.Objects.requireNonNull;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.netty.util.ReferenceCountUtil;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.BodySink;
 import io.millrace.proxy.traffic.policy.BodySource;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the body of one local response from its source to the client, one piece at a time and only while the client has
+ * Moves the body of one local response from its source or its shared buffer to the client, only while the client has
  * room.
  *
  * <p>Threading: the worker of the client's connection, except for the methods of {@link BodySink}.
  */
 @NullMarked
-final class StreamedBody implements BodySink {
+final class StreamedBody implements BodySink, Runnable {
 
-    /** Is told of progress, in a turn of its own. */
+    /** Four TLS records, which leave in one write. */
+    static final int MAX_PIECE_BYTES = 64 * 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamedBody.class);
+
+    /** After so many, the worker's other connections get their turn. */
+    private static final int PIECES_PER_TURN = 8;
+
+    /** Receives the progress. The end is never reported from within {@link #begin} or a call to the sink. */
     interface Listener {
 
         void onBodyMoved();
@@ -24,67 +39,172 @@ final class StreamedBody implements BodySink {
         void onBodyEnd(boolean complete);
     }
 
+    private enum State {
+        READY,
+        READING,
+        COMPLETE,
+        FAILED,
+        CLOSED
+    }
+
     private final Worker worker;
     private final Responder responder;
-    private final BodySource source;
+    private final @Nullable BodySource source;
     private final Listener listener;
+    private final boolean lengthKnown;
 
+    private State state = State.READY;
     private long remaining;
-    private boolean reading;
-    private boolean closed;
 
-    StreamedBody(Worker worker, Responder responder, BodySource source, long length, Listener listener) {
+    /** A private view of what is left of the last buffer. */
+    private @Nullable ByteBuf unsent;
+
+    /** Whether {@link #move} is running or due, so that nothing else needs to call it. */
+    private boolean moving;
+
+    /**
+     * @param source null if the body is one shared buffer
+     * @param length -1 if it is unknown
+     */
+    StreamedBody(Worker worker, Responder responder, @Nullable BodySource source, long length, Listener listener) {
         this.worker = worker;
         this.responder = responder;
         this.source = source;
-        this.remaining = length;
+        this.lengthKnown = length >= 0;
+        this.remaining = lengthKnown ? length : Long.MAX_VALUE;
         this.listener = listener;
     }
 
-    /** Asks for the next piece, unless one is on its way or the client has no room. */
-    void read() {
-        if (!reading && !closed && !responder.full() && !closed) {
-            reading = true;
-            source.read(this);
+    /** Sends what is available. Returns true if that was the whole body, in which case the listener gets no end. */
+    boolean begin(@Nullable ByteBuf shared) {
+        unsent = shared == null ? null : shared.retainedDuplicate();
+        move();
+        if (state == State.FAILED) {
+            runLater();
+        }
+        return state == State.COMPLETE;
+    }
+
+    /** The client has room again. */
+    void resume() {
+        if (!moving) {
+            run();
+        }
+    }
+
+    @Override
+    public void run() {
+        try {
+            move();
+        } catch (RuntimeException fault) {
+            LOG.error("a response is cut short after an internal error", fault);
+            state = state == State.CLOSED ? state : State.FAILED;
+        }
+        if (state == State.COMPLETE || state == State.FAILED) {
+            listener.onBodyEnd(state == State.COMPLETE);
+        }
+    }
+
+    private void move() {
+        moving = true;
+        int pieces = 0;
+        while (state == State.READY && pieces < PIECES_PER_TURN && !responder.full() && state == State.READY) {
+            if (unsent != null) {
+                sendPiece(unsent);
+                pieces++;
+            } else {
+                state = State.READING;
+                requireNonNull(source).read(this);
+            }
+        }
+        moving = false;
+        if (pieces > 0 && (state == State.READY || state == State.READING)) {
+            responder.flush();
+        }
+        if (state == State.READY && pieces == PIECES_PER_TURN) {
+            runLater();
+        }
+    }
+
+    /* Unlike a plain task, a scheduled one runs only after the loop has handled the sockets' events. */
+    private void runLater() {
+        moving = true;
+        var unused = worker.loop().schedule(this, 0, TimeUnit.NANOSECONDS);
+    }
+
+    /* Writing may close this body, so the buffer is taken out of its field meanwhile. */
+    private void sendPiece(ByteBuf data) {
+        int bytes = (int) Math.min(Math.min(data.readableBytes(), responder.pieceBytes()), remaining);
+        unsent = null;
+        try {
+            if (bytes > 0) {
+                listener.onBodyMoved();
+                responder.data(data, bytes);
+                remaining -= bytes;
+            }
+        } finally {
+            if (state == State.READY && data.isReadable()) {
+                unsent = data;
+            } else {
+                data.release();
+            }
+        }
+        if (state == State.READY && remaining == 0) {
+            state = State.COMPLETE;
         }
     }
 
     @Override
     public void write(ByteBuf data) {
-        try {
-            worker.execute(() -> deliver(data));
-        } catch (RejectedExecutionException stopped) {
-            data.release();
-        }
+        ByteBuf view = data.retainedDuplicate();
+        data.release();
+        deliver(State.READY, view);
+    }
+
+    @Override
+    public void end() {
+        deliver(lengthKnown ? State.FAILED : State.COMPLETE, null);
     }
 
     @Override
     public void fail() {
-        write(worker.allocator().directBuffer(0, 0));
+        deliver(State.FAILED, null);
     }
 
-    private void deliver(ByteBuf data) {
-        int bytes = (int) Math.min(data.readableBytes(), remaining);
+    private void deliver(State next, @Nullable ByteBuf data) {
+        if (worker.loop().inEventLoop() && moving) {
+            accept(next, data);
+            return;
+        }
         try {
-            if (!closed && bytes > 0) {
-                listener.onBodyMoved();
-                responder.data(data, bytes);
-            }
-        } finally {
-            data.release();
+            worker.execute(() -> {
+                accept(next, data);
+                resume();
+            });
+        } catch (RejectedExecutionException stopped) {
+            ReferenceCountUtil.release(data);
         }
-        remaining -= bytes;
-        if (!closed && bytes > 0 && remaining > 0) {
-            responder.flush();
-            reading = false;
-            read();
-        } else if (!closed) {
-            listener.onBodyEnd(remaining == 0);
+    }
+
+    private void accept(State next, @Nullable ByteBuf data) {
+        if (state == State.READING) {
+            state = next;
+            unsent = data;
+        } else {
+            ReferenceCountUtil.release(data);
         }
+    }
+
+    int heldBytes() {
+        return source == null ? 0 : source.heldBytes();
     }
 
     void close() {
-        closed = true;
-        source.close();
+        state = State.CLOSED;
+        ReferenceCountUtil.release(unsent);
+        unsent = null;
+        if (source != null) {
+            source.close();
+        }
     }
 }

@@ -2,7 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The streamed body of a {@link LocalResponse}. Both methods are called on the event loop and must not block. */
+/** The streamed body of a {@link LocalResponse}. All methods are called on the event loop and must not block. */
 @NullMarked
 public interface BodySource {
 
@@ -11,4 +11,9 @@ public interface BodySource {
 
     /** Called exactly once, also if the body is not sent. A read may still be open. */
     void close();
+
+    /** The memory that only this body holds, with the piece that it passed last. */
+    default int heldBytes() {
+        return 0;
+    }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.netty.buffer.ByteBuf;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.ReasonPhrases;
 import io.millrace.proxy.traffic.wire.ResponseHead;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A response that Millrace makes itself. It is immutable and may be sent many times, unless its body is streamed.
+ * Whoever returns one with a {@linkplain Builder#body(ByteBuf) shared body} passes on one reference each time.
  *
  * <p>The head is kept as HTTP/1.1 text and parsed like a backend's, so both take the same path to the client.
  */
@@ -23,6 +25,7 @@ public final class LocalResponse implements Decision {
     private final int status;
     private final byte[] head;
     private final byte[] body;
+    private final @Nullable ByteBuf shared;
     private final @Nullable BodySource source;
     private final @Nullable String errorText;
     private final @Nullable String failure;
@@ -34,6 +37,7 @@ public final class LocalResponse implements Decision {
         String text = "HTTP/1.1 " + status + " " + ReasonPhrases.of(status) + "\r\n" + builder.headers + length;
         this.head = (text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
         this.body = builder.body;
+        this.shared = builder.shared;
         this.source = builder.source;
         this.errorText = builder.errorText;
         this.failure = builder.failure;
@@ -81,9 +85,24 @@ public final class LocalResponse implements Decision {
         return failure;
     }
 
-    /** The body if it is in memory, else empty. The array must not be changed. */
+    /** The body if it is an array, else empty. The array must not be changed. */
     public byte[] body() {
         return body;
+    }
+
+    /** The body if it is a shared buffer. Its indexes must not be moved. */
+    public @Nullable ByteBuf shared() {
+        return shared;
+    }
+
+    /** Frees the body of a response that is not returned after all. */
+    public void discard() {
+        if (shared != null) {
+            shared.release();
+        }
+        if (source != null) {
+            source.close();
+        }
     }
 
     /** The body if it is streamed. */
@@ -109,6 +128,7 @@ public final class LocalResponse implements Decision {
         private byte[] body = NO_BODY;
         private long length;
         private boolean declaresLength = true;
+        private @Nullable ByteBuf shared;
         private @Nullable BodySource source;
         private @Nullable String errorText;
         private @Nullable String failure;
@@ -138,6 +158,24 @@ public final class LocalResponse implements Decision {
             return this;
         }
 
+        /**
+         * The readable bytes of a direct buffer that all workers may send at once, as fast as each client takes them.
+         *
+         * <p>Ownership: this takes no reference. Retain the buffer each time that the response is returned as a decision.
+         */
+        public Builder body(ByteBuf buffer) {
+            shared = buffer;
+            length = buffer.readableBytes();
+            return this;
+        }
+
+        /** A body of unknown length, which lasts until {@link BodySink#end}. */
+        public Builder body(BodySource streamed) {
+            source = streamed;
+            declaresLength = false;
+            return this;
+        }
+
         /** A body of exactly {@code bytes} bytes that is read as fast as the client takes it. */
         public Builder body(BodySource streamed, long bytes) {
             source = streamed;
@@ -153,7 +191,7 @@ public final class LocalResponse implements Decision {
 
         /** Headers can only grow too large by repeating the request, so the result is then 431. */
         public LocalResponse build() {
-            if (headers.length() > MAX_HEADER_BYTES && source == null) {
+            if (headers.length() > MAX_HEADER_BYTES && source == null && shared == null) {
                 return error(431, "request too large to repeat in the response").build();
             }
             return new LocalResponse(this);

@@ -90,7 +90,7 @@ public final class Response {
     }
 
     /**
-     * Sends {@code other}, whose body must be in memory, instead. Later filters see the new response. Earlier transforms
+     * Sends {@code other}, whose body must be an array, instead. Later filters see the new response. Earlier transforms
      * are closed, since the headers that describe their output are gone.
      */
     public void replace(LocalResponse other) {

@@ -55,7 +55,7 @@ public final class RoutePlan {
         this.tally = tally;
         this.requestFilters = steps.toArray(RequestFilter[]::new);
         this.rateLimitsEnd = rateLimitsEnd;
-        this.proxyAction = action instanceof ProxyAction proxy ? proxy : null;
+        this.proxyAction = action instanceof LocalAction local ? local.otherwise() : (ProxyAction) action;
         this.responseFilters = responseFilters.toArray(ResponseFilter[]::new);
         this.forwarding = forwarding;
         this.needsRecord = steps.stream().anyMatch(RequestFilter::needsRecord)

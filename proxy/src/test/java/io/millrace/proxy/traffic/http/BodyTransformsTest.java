@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.fail;
 
+import java.util.function.Consumer;
 import io.millrace.proxy.config.ForwardedConfig;
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.DownstreamConnection;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several transforms on one response, over a socket in memory. */
+/** The kinds of local bodies, and several transforms on one response, over a socket in memory. */
 @ExtendWith(CleanState.class)
 class BodyTransformsTest implements ConnectionOwner, BodySource {
 
@@ -56,7 +57,12 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
     private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
     private final List<String> closed = new ArrayList<>();
     private final List<BodySink> reads = new ArrayList<>();
+    private final List<Consumer<BodySink>> ready = new ArrayList<>();
     private boolean http2;
+
+    /** By default a streamed body of two bytes, which {@link #supply} provides. */
+    private LocalAction action =
+            request -> LocalResponse.status(200).body(this, 2).build();
 
     @AfterEach
     void closeConnection() {
@@ -120,6 +126,69 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
         onLoop(() -> socket.handler().onClosed());
 
         assertThat(closed).containsExactly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 10", "true, 10", "false, 1000000", "true, 60000"})
+    void aSharedBodyIsSentWithoutMovingItsIndexesAndReleasedOnce(boolean overHttp2, int bytes) {
+        String text = "0123456789".repeat(bytes / 10);
+        ByteBuf shared = direct(text.getBytes(ISO_8859_1));
+        action = request -> LocalResponse.status(200).body(shared.retain()).build();
+
+        get(overHttp2, "");
+
+        Await.until(Duration.ofSeconds(10), () -> "the whole body", () -> (body() + sentText()).contains(text));
+        assertThat(shared.readableBytes()).isEqualTo(bytes);
+        assertThat(shared.release()).isTrue();
+    }
+
+    @Test
+    void aLargeSharedBodyWaitsForAFullClientAndIsReleasedWhenItLeaves() {
+        ByteBuf shared = direct(new byte[200_000]);
+        action = request -> LocalResponse.status(200).body(shared).build();
+        socket.fill(1 << 20);
+
+        get(false, "");
+
+        assertThat(socket.takeSent()).hasSizeLessThan(200);
+        assertThat(shared.refCnt()).isOne();
+        onLoop(() -> socket.handler().onClosed());
+        assertThat(shared.refCnt()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aBodyOfUnknownLengthLastsUntilItsEnd(boolean overHttp2, boolean atOnce) {
+        action = request -> LocalResponse.status(200).body(this).build();
+        List<Consumer<BodySink>> steps = List.of(
+                sink -> sink.write(direct(new byte[] {'x'})),
+                sink -> sink.write(direct(new byte[] {'y'})),
+                BodySink::end);
+        ready.addAll(atOnce ? steps : List.of());
+
+        get(overHttp2, "a");
+        for (Consumer<BodySink> step : atOnce ? List.<Consumer<BodySink>>of() : steps) {
+            step.accept(reads.remove(0));
+            onLoop(() -> {});
+        }
+
+        awaitBody(atOnce ? "a(xy)A" : "a(x)a(y)A");
+        assertThat(closed).containsExactly("a");
+    }
+
+    @Test
+    void anEndBeforeTheDeclaredLengthClosesTheConnection() {
+        ready.addAll(List.of(sink -> sink.write(direct(new byte[] {'x'}))));
+        get(false, "");
+
+        reads.remove(0).end();
+        onLoop(() -> {});
+
+        assertThat(socket.open()).isFalse();
+    }
+
+    private String sentText() {
+        return sent.toString(ISO_8859_1);
     }
 
     @Test
@@ -244,9 +313,7 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
         }
     }
 
-    /** Every request gets a streamed body of two bytes, which {@link #supply} provides. */
     private void connect(ResponseFilter... filters) {
-        LocalAction action = request -> LocalResponse.status(200).body(this, 2).build();
         long never = TimeUnit.HOURS.toNanos(1);
         HttpSettings settings = new HttpSettings(
                 new RouteTable<>(List.of(
@@ -320,7 +387,11 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
 
     @Override
     public void read(BodySink sink) {
-        reads.add(sink);
+        if (ready.isEmpty()) {
+            reads.add(sink);
+        } else {
+            ready.remove(0).accept(sink);
+        }
     }
 
     @Override
