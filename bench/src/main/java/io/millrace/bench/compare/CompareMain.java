@@ -34,7 +34,7 @@ public final class CompareMain implements Callable<Integer> {
             names = "--contenders",
             split = ",",
             paramLabel = "NAME",
-            description = "Who takes part: millrace, haproxy, nginx, undertow, vertx, reactor-netty.")
+            description = "Who takes part: millrace, haproxy, nginx, varnish, undertow, vertx, reactor-netty.")
     private List<String> contenders = List.of("millrace", "haproxy", "nginx");
 
     @Mixin
@@ -163,12 +163,13 @@ public final class CompareMain implements Callable<Integer> {
                 case "millrace" -> all.addAll(millraces.contenders(place.tree()));
                 case "haproxy" -> all.add(Peer.HAPROXY);
                 case "nginx" -> all.add(Peer.NGINX);
+                case "varnish" -> all.add(new Varnish());
                 case "undertow" -> all.add(JavaPeer.UNDERTOW);
                 case "vertx" -> all.add(JavaPeer.VERTX);
                 case "reactor-netty" -> all.add(JavaPeer.REACTOR_NETTY);
                 default ->
                     throw new CannotCompare("--contenders: \"" + name
-                            + "\" (expected: millrace, haproxy, nginx, undertow, vertx, reactor-netty)");
+                            + "\" (expected: millrace, haproxy, nginx, varnish, undertow, vertx, reactor-netty)");
             }
         }
         all.addAll(peers.contenders());

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The order in which everything is measured: studies of running proxies first, all proxies up, round by round, study by study, contender by
@@ -41,15 +40,13 @@ final class Comparison {
     }
 
     void run() {
-        List<Study.OnRunning> onRunning = of(Study.OnRunning.class);
         List<Study.OnFresh> onFresh = of(Study.OnFresh.class);
         contenders.forEach(Contender::prepare);
         try (Server backend = lab.startBackend()) {
             progress.accept("backend runs as process " + backend.pid());
-            Map<Boolean, List<Study.OnRunning>> byProduction = onRunning.stream()
-                    .collect(Collectors.partitioningBy(study -> study.door().isProduction()));
-            measureRunning(byProduction.get(true), lab::startProduction);
-            measureRunning(byProduction.get(false), contender -> lab.start(contender, lab.backendPort(), ""));
+            measureRunning(Door.Group.PRODUCTION, lab::startProduction);
+            measureRunning(Door.Group.CONTENT, lab::startContent);
+            measureRunning(Door.Group.MINIMAL, contender -> lab.start(contender, lab.backendPort(), ""));
             for (int round = 1; round <= lab.settings().rounds(); round++) {
                 measureFresh(onFresh, round);
             }
@@ -60,7 +57,10 @@ final class Comparison {
         return studies.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private void measureRunning(List<Study.OnRunning> wanted, Function<Contender, Server> start) {
+    private void measureRunning(Door.Group group, Function<Contender, Server> start) {
+        List<Study.OnRunning> wanted = of(Study.OnRunning.class).stream()
+                .filter(study -> study.door().group() == group)
+                .toList();
         Map<Contender, Server> servers = new LinkedHashMap<>();
         try {
             for (Contender contender : contenders) {

@@ -39,6 +39,11 @@ interface Contender {
         throw new CannotCompare(name() + " has no configuration for the production workload");
     }
 
+    /** Starts a process with the configuration of the content workloads; only for those that have one of their doors. */
+    default Server startContent(Lab lab) {
+        throw new CannotCompare(name() + " has no configuration for the content workloads");
+    }
+
     /** True when it can take traffic for that door. */
     default boolean has(Door door) {
         return doors().contains(door.plain());

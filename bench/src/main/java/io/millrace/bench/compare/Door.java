@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 /**
  * A port of a proxy: what is spoken there, and whether the traffic is bulk, for peers that are configured differently for that. H2 is HTTP/2 in
  * clear text, TLS is HTTPS with both versions. TCP_HALF_CLOSE belongs to proxies that pass on the end of input of one side while the other one may
- * still send. POLICIES is HTTP with three header edits, a rewrite and a rate limit. The PRODUCTION doors belong to a
- * second process of each proxy, which has only the configuration of the production workload.
+ * still send. POLICIES is HTTP with three header edits, a rewrite and a rate limit. Each {@link Group} of doors belongs to
+ * a process of its own, which has only that group's configuration.
  */
 enum Door {
     HTTP,
@@ -19,15 +19,31 @@ enum Door {
     TLS,
     POLICIES,
     PRODUCTION,
-    PRODUCTION_TLS;
+    PRODUCTION_TLS,
+    STATIC,
+    STATIC_TLS,
+    COMPRESSION,
+    CACHE,
+    CACHE_TLS;
 
-    boolean isProduction() {
-        return this == PRODUCTION || this == PRODUCTION_TLS;
+    /** The doors that one process of a proxy serves together. */
+    enum Group {
+        MINIMAL,
+        PRODUCTION,
+        CONTENT
     }
 
-    /** Those of {@code doors} that the production process has, or those that the other process has. */
-    static Set<Door> select(Set<Door> doors, boolean production) {
-        return doors.stream().filter(door -> door.isProduction() == production).collect(Collectors.toSet());
+    Group group() {
+        return switch (this) {
+            case HTTP, TCP, TCP_HALF_CLOSE, HTTP_BULK, TCP_BULK, H2, TLS, POLICIES -> Group.MINIMAL;
+            case PRODUCTION, PRODUCTION_TLS -> Group.PRODUCTION;
+            case STATIC, STATIC_TLS, COMPRESSION, CACHE, CACHE_TLS -> Group.CONTENT;
+        };
+    }
+
+    /** Those of {@code doors} that belong to {@code group}. */
+    static Set<Door> select(Set<Door> doors, Group group) {
+        return doors.stream().filter(door -> door.group() == group).collect(Collectors.toSet());
     }
 
     /** The door that stands in for this one with a proxy that has one configuration for everything. */
@@ -35,7 +51,7 @@ enum Door {
         return switch (this) {
             case HTTP, HTTP_BULK -> HTTP;
             case TCP, TCP_BULK -> TCP;
-            case TCP_HALF_CLOSE, H2, TLS, POLICIES, PRODUCTION, PRODUCTION_TLS -> this;
+            default -> this;
         };
     }
 }

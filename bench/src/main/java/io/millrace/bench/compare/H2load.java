@@ -12,8 +12,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record H2load(int core) {
     private static final Pattern REQUESTS = Pattern.compile("(\\d+) succeeded, (\\d+) failed");
+    private static final Pattern BODY_BYTES = Pattern.compile("\\((\\d+)\\) data");
 
     Load run(Traffic traffic, BrowserRequest request, int port, int seconds) {
+        return parse(output(traffic, request, port, seconds), seconds);
+    }
+
+    /** Runs h2load and returns its summary. */
+    String output(Traffic traffic, BrowserRequest request, int port, int seconds) {
         List<String> command = new ArrayList<>(List.of(
                 "h2load",
                 "--clients=" + traffic.connections(),
@@ -25,7 +31,16 @@ record H2load(int core) {
         }
         command.addAll(request.headerOptions());
         command.add((traffic.tls() ? "https" : "http") + "://127.0.0.1:" + port + request.path());
-        return parse(Commands.output(seconds + 30L, Commands.pinned(core, command)), seconds);
+        return Commands.output(seconds + 30L, Commands.pinned(core, command));
+    }
+
+    /** The bytes of all response bodies in a summary, including those that were unfinished at the end. */
+    static long bodyBytes(String output) {
+        Matcher bytes = BODY_BYTES.matcher(output);
+        if (!bytes.find()) {
+            throw new CannotCompare("h2load printed no byte counts:\n" + output);
+        }
+        return Long.parseLong(bytes.group(1));
     }
 
     /** Reads the summary of h2load, whose failed requests include those with a status of 400 or more. */

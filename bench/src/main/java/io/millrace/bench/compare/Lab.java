@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -29,7 +30,7 @@ final class Lab implements AutoCloseable {
     private static final int DOORS_OFFSET = 10;
 
     /** The files that the backend serves, by name and size: those that the targets name. */
-    private static final Map<String, Integer> FILES = Map.of("64k", 65_536, "10m", 10_485_760);
+    private static final Map<String, Integer> FILES = Map.of("8k", 8192, "64k", 65_536, "1m", 1_048_576, "10m", 10_485_760);
 
     private static final long START_SECONDS = 30;
 
@@ -51,7 +52,7 @@ final class Lab implements AutoCloseable {
      * @param tree the folder that holds {@code bench/peers}
      * @param proxyCore the processor that the proxies have for themselves
      * @param loadCore the processor of load generator and backend
-     * @param firstPort the first of the ports that are used: ten, and ten for each contender
+     * @param firstPort the first of the ports that are used: ten, and fifteen for each contender
      */
     Lab(Settings settings, Path tree, int proxyCore, int loadCore, int firstPort) {
         this.settings = settings;
@@ -114,7 +115,8 @@ final class Lab implements AutoCloseable {
     /** Starts the backend that answers: a few bytes at /, and files. */
     Server startBackend() {
         Path files = file("files");
-        FILES.forEach((name, bytes) -> writeRandom(files, name, bytes));
+        FILES.forEach((name, bytes) -> write(files, name, random(bytes)));
+        write(files, "orders.json", OrdersJson.text().getBytes(StandardCharsets.UTF_8));
         Path configuration = fill(
                 "backend.conf",
                 "backend",
@@ -129,9 +131,13 @@ final class Lab implements AutoCloseable {
                 .awaitOpen(START_SECONDS);
     }
 
-    private static void writeRandom(Path folder, String name, int bytes) {
+    private static byte[] random(int bytes) {
         byte[] content = new byte[bytes];
         new Random(bytes).nextBytes(content);
+        return content;
+    }
+
+    private static void write(Path folder, String name, byte[] content) {
         try {
             Files.createDirectories(folder);
             Files.write(folder.resolve(name), content);
@@ -178,6 +184,11 @@ final class Lab implements AutoCloseable {
     /** Starts a contender for the production workload and waits until it listens. */
     Server startProduction(Contender contender) {
         return awaitReady(contender, contender.startProduction(this));
+    }
+
+    /** Starts a contender for the content workloads and waits until it listens. */
+    Server startContent(Contender contender) {
+        return awaitReady(contender, contender.startContent(this));
     }
 
     /** Empties the access logs of a contender, which would otherwise grow by gigabytes and be written to disk during the runs of others. */

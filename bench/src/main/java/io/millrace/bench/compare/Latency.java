@@ -127,7 +127,7 @@ final class Latency implements Study.OnRunning {
 
     private Traffic traffic(Lab lab) {
         Traffic traffic = Traffic.of(kind, lab.settings().connections());
-        return door.isProduction() ? traffic.sending(BrowserRequest.varied()) : traffic;
+        return door == Door.PRODUCTION ? traffic.sending(BrowserRequest.varied()) : traffic;
     }
 
     @Override

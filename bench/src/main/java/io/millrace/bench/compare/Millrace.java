@@ -52,6 +52,9 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (hasPolicies()) {
             doors.add(Door.POLICIES);
         }
+        if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/feature/cache"))) {
+            doors.addAll(Door.select(EnumSet.allOf(Door.class), Door.Group.CONTENT));
+        }
         return doors;
     }
 
@@ -81,15 +84,20 @@ record Millrace(String name, Path tree, String java, String flags, String transp
 
     @Override
     public Server start(Lab lab, int backendPort, String jvmOptions) {
-        return launch(lab, "millrace.yaml", backendPort, jvmOptions, Door.select(doors(), false));
+        return launch(lab, "millrace.yaml", backendPort, jvmOptions, Door.Group.MINIMAL);
     }
 
     @Override
     public Server startProduction(Lab lab) {
-        return launch(lab, "production-millrace.yaml", lab.productionPort(), "", Door.select(doors(), true));
+        return launch(lab, "production-millrace.yaml", lab.productionPort(), "", Door.Group.PRODUCTION);
     }
 
-    private Server launch(Lab lab, String template, int backendPort, String jvmOptions, Set<Door> doors) {
+    @Override
+    public Server startContent(Lab lab) {
+        return launch(lab, "content-millrace.yaml", lab.backendPort(), "", Door.Group.CONTENT);
+    }
+
+    private Server launch(Lab lab, String template, int backendPort, String jvmOptions, Door.Group group) {
         Map<String, String> environment = new HashMap<>();
         environment.put("MILLRACE_JVM_OPTS", (flags + " " + jvmOptions).trim());
         if (!java.isEmpty()) {
@@ -98,6 +106,6 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         Path file = lab.fill(
                 template, name, backendPort, Map.of("TRANSPORT", transport, "IF_POLICIES", hasPolicies() ? "" : "#"));
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
-        return lab.launchProxy(name, command, environment, doors);
+        return lab.launchProxy(name, command, environment, Door.select(doors(), group));
     }
 }

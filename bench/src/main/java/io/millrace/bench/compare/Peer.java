@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import java.util.EnumSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,11 @@ record Peer(String name, Kind kind, String program) implements Contender {
 
     @Override
     public Set<Door> doors() {
-        return Set.of(Door.values());
+        Set<Door> doors = EnumSet.allOf(Door.class);
+        if (kind == Kind.HAPROXY) {
+            doors.removeIf(door -> door.group() == Door.Group.CONTENT);
+        }
+        return doors;
     }
 
     @Override
@@ -41,15 +46,20 @@ record Peer(String name, Kind kind, String program) implements Contender {
 
     @Override
     public Server start(Lab lab, int backendPort, String jvmOptions) {
-        return launch(lab, "", backendPort, Door.select(doors(), false));
+        return launch(lab, "", backendPort, Door.Group.MINIMAL);
     }
 
     @Override
     public Server startProduction(Lab lab) {
-        return launch(lab, "production-", lab.productionPort(), Door.select(doors(), true));
+        return launch(lab, "production-", lab.productionPort(), Door.Group.PRODUCTION);
     }
 
-    private Server launch(Lab lab, String templatePrefix, int backendPort, Set<Door> doors) {
+    @Override
+    public Server startContent(Lab lab) {
+        return launch(lab, "content-", lab.backendPort(), Door.Group.CONTENT);
+    }
+
+    private Server launch(Lab lab, String templatePrefix, int backendPort, Door.Group group) {
         List<String> command = switch (kind) {
             case HAPROXY -> {
                 Path file = lab.fill(templatePrefix + "haproxy.cfg", name, backendPort, Map.of());
@@ -63,7 +73,7 @@ record Peer(String name, Kind kind, String program) implements Contender {
                 yield List.of(program, "-e", "stderr", "-g", "user root;", "-c", file.toString());
             }
         };
-        return lab.launchProxy(name, command, Map.of(), doors);
+        return lab.launchProxy(name, command, Map.of(), Door.select(doors(), group));
     }
 
     /** The directive that loads the stream module of this nginx; empty if it has no such file, as when the module is built in. */

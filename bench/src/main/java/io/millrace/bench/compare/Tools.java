@@ -22,6 +22,10 @@ final class Tools {
             "nginx-light",
             "haproxy",
             "haproxy",
+            "varnishd",
+            "varnish",
+            "curl",
+            "curl",
             "taskset",
             "util-linux");
 
@@ -32,9 +36,12 @@ final class Tools {
 
     /** Errors: {@link CannotCompare} says what to install. */
     static void requireFor(List<Contender> contenders) {
-        Set<String> programs = new LinkedHashSet<>(List.of("taskset", "wrk", "h2load", "nginx"));
+        Set<String> programs = new LinkedHashSet<>(List.of("taskset", "wrk", "h2load", "curl", "nginx"));
         if (contenders.contains(Peer.HAPROXY)) {
             programs.add("haproxy");
+        }
+        if (contenders.contains(new Varnish())) {
+            programs.add("varnishd");
         }
         List<String> missing = new ArrayList<>();
         programs.stream()

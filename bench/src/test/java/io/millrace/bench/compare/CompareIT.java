@@ -16,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CompareIT {
     private static final List<String> STUDIES = List.of(
             "production-h2",
+            "static-1m-h2",
+            "json-browser",
+            "cache-http1",
             "http-keep-alive",
             "tcp-connect",
             "tcp-half-close",
@@ -38,7 +41,7 @@ class CompareIT {
                 "--tree=..",
                 "--results=" + results,
                 "--studies=" + String.join(",", STUDIES),
-                "--contenders=millrace,haproxy,nginx,undertow",
+                "--contenders=millrace,haproxy,nginx,varnish,undertow",
                 "--port=19400",
                 "--rounds=1",
                 "--seconds=1",
