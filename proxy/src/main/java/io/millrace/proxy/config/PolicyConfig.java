@@ -46,6 +46,11 @@ public interface PolicyConfig {
         return false;
     }
 
+    /** Its edits of forwarded headers, as text that is equal in every process. It may contain secrets. */
+    default String requestEdits() {
+        return "";
+    }
+
     /** Whether it replaces the path prefix that the route matched. */
     default boolean replacesPrefix() {
         return false;

@@ -92,7 +92,7 @@ public final class Scalars {
     }
 
     /** A size that may exceed 2 GiB, or the word {@code auto}, which is 0. */
-    static ScalarType<Long> autoOrSize(String min, String max) {
+    public static ScalarType<Long> autoOrSize(String min, String max) {
         ScalarType<Integer> size = size(min, max);
         String expected = "auto or a size " + min + ".." + max + " such as 64MiB, 2GiB";
         return new ScalarType<>(

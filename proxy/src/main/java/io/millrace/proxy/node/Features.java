@@ -22,6 +22,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.drill.DrillFeature(),
             new io.millrace.proxy.feature.ha.HaFeature(),
             new io.millrace.proxy.feature.otlp.OtlpFeature(),
+            new io.millrace.proxy.feature.cache.CacheFeature(),
 
             // Route policies. Within a phase they run in this order.
             new io.millrace.proxy.feature.policy.split.SplitSpec(),
@@ -36,6 +37,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfRequests(),
             new io.millrace.proxy.feature.policy.timeouts.RouteTimeoutsSpec(),
             new io.millrace.proxy.feature.policy.retries.RetriesSpec(),
+            new io.millrace.proxy.feature.cache.CacheSpec(),
             new io.millrace.proxy.feature.policy.errorpages.ErrorPagesPolicy(),
             new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfResponses(),
             new io.millrace.proxy.feature.policy.compression.CompressionSpec(),

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessConfig;
@@ -78,7 +79,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     private HttpSettings http(ListenerConfig listener) {
         HttpTimeouts timeouts = listener.timeouts();
         ListenerLimits limits = listener.limits();
-        PlanCompiler plans = new PlanCompiler(listener, pools, told.tallies());
+        PlanCompiler plans = new PlanCompiler(listener, pools, told);
         return new HttpSettings(
                 RouteTables.of(listener, plans::compile),
                 plans.unrouted(),
@@ -102,7 +103,9 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     }
 
     private Tracing tracingOrNull(ListenerConfig listener) {
-        return told.tracers().stream()
+        return told.parts().stream()
+                .filter(TraceSource.class::isInstance)
+                .map(TraceSource.class::cast)
                 .map(source -> source.tracing(config, listener.name()))
                 .filter(Objects::nonNull)
                 .findFirst()

@@ -15,7 +15,6 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.control.decision.DecisionUpgrade;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
@@ -257,7 +256,7 @@ public final class Node {
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
-        Told told = new Told(accessLogs, before.told().tallies().next(next), features.parts(TraceSource.class));
+        Told told = new Told(accessLogs, before.told().tallies().next(next), features.all());
         snapshot = Snapshot.of(next, nextPools, material.tls(), told);
         decisions.onConfig(next);
         change.commit();

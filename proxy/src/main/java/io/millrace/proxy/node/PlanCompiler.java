@@ -1,5 +1,8 @@
 package io.millrace.proxy.node;
 
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Policies;
@@ -31,15 +34,21 @@ final class PlanCompiler {
     private final ListenerConfig listener;
     private final Pools pools;
     private final RouteTallies tallies;
+    private final List<FeaturePart> parts;
     private final PolicyContext listenerContext;
     private final Map<PolicyKey<?, ?>, PlanBuilder> shared = new HashMap<>();
 
-    PlanCompiler(ListenerConfig listener, Pools pools, RouteTallies tallies) {
+    PlanCompiler(ListenerConfig listener, Pools pools, Told told) {
         this.listener = listener;
         this.pools = pools;
-        this.tallies = tallies;
-        this.listenerContext = new PolicyContext(listener.name(), null, tallies.scope(listener), pools::named);
+        this.tallies = told.tallies();
+        this.parts = told.parts();
+        this.listenerContext = context(null, tallies.scope(listener));
         listener.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
+    }
+
+    private PolicyContext context(@Nullable RouteConfig route, PolicyScope scope) {
+        return new PolicyContext(listener.name(), listener.policies(), route, scope, pools::named, parts);
     }
 
     private <C extends PolicyConfig> void share(PolicyType<?, C> type) {
@@ -50,7 +59,7 @@ final class PlanCompiler {
     }
 
     RoutePlan compile(RouteConfig route) {
-        PolicyContext context = new PolicyContext(listener.name(), route, tallies.scope(listener, route), pools::named);
+        PolicyContext context = context(route, tallies.scope(listener, route));
         PlanBuilder plan = compile(EnumSet.allOf(Phase.class), route.policies(), context);
         if (route.pool() != null) {
             plan.action(new Forward(pools.named(route.pool())));

@@ -1,7 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param logs by the name of their listener
  */
-record Told(Map<String, AccessLog> logs, RouteTallies tallies, List<TraceSource> tracers) {
+record Told(Map<String, AccessLog> logs, RouteTallies tallies, List<FeaturePart> parts) {
 
     AccessLog logOrNull(ListenerConfig listener) {
         return logs.get(listener.name());

@@ -94,5 +94,6 @@ final class RoutingUpdates implements Consumer<Routing> {
                 user.disconnectFrom(down);
             }
         }
+        worker.allShared(EndpointUser.class).forEach(user -> user.disconnectFrom(down));
     }
 }

@@ -3,7 +3,12 @@ package io.millrace.proxy.backend.pool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What happened in a pool since the process started; kept over reloads by the pool's name. Threading: any thread. */
+/**
+ * What happened in a pool since the process started; kept over reloads by the pool's name. Threading: any thread.
+ *
+ * @param cacheServed requests for the pool that the cache served without sending one for them
+ * @param cacheStaleOnError requests that got a stale response because the pool failed; they count in no failure
+ */
 public record PoolCounters(
         LongAdder unavailable,
         LongAdder connectFailovers,
@@ -13,6 +18,8 @@ public record PoolCounters(
         LongAdder replaysRefused,
         LongAdder replaysWaiting,
         LongAdder idleFull,
+        LongAdder cacheServed,
+        LongAdder cacheStaleOnError,
         FailureCounts failures,
         TierPicks picks,
         AffinityCounters affinity,
@@ -23,6 +30,8 @@ public record PoolCounters(
                 new LongAdder(),
                 new LongAdder(),
                 new AtomicInteger(),
+                new LongAdder(),
+                new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),

@@ -3,7 +3,7 @@ package io.millrace.proxy.backend.upstream;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** A client connection whose traffic goes to endpoints. Threading: its worker. */
+/** A client connection, or something that a worker shares, whose traffic goes to endpoints. Threading: its worker. */
 @NullMarked
 public interface EndpointUser {
 

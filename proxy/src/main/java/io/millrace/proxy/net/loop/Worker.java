@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.loop;
 
+import java.util.concurrent.RejectedExecutionException;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Reports;
 import io.millrace.proxy.stats.tally.Tally;
@@ -234,6 +235,11 @@ public final class Worker {
         return made;
     }
 
+    /** Those of the {@link #shared} objects that are of this type. */
+    public <T> List<T> allShared(Class<T> type) {
+        return shared.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
     /** Moves {@code deadline} to {@code delayNanos} from now; it fires up to two ticks (100 ms) later, more after a stall. */
     public void setDeadline(Deadline deadline, long delayNanos) {
         deadlines.set(deadline, ranNanos + TICK_NANOS + delayNanos);
@@ -246,6 +252,16 @@ public final class Worker {
     /** Runs a task on the loop. Threading: any thread. */
     public void execute(Runnable task) {
         loop.execute(task);
+    }
+
+    /** As {@link #execute}, but returns false if the worker has stopped. Threading: any thread. */
+    public boolean tryExecute(Runnable task) {
+        try {
+            execute(task);
+            return true;
+        } catch (RejectedExecutionException stopped) {
+            return false;
+        }
     }
 
     /** Runs a task on the loop and tells when it is done. Threading: any thread. */

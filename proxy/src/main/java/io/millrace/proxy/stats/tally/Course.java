@@ -93,6 +93,13 @@ public final class Course {
         status = ownStatus;
     }
 
+    /** Takes the backend's phases from a request that was sent for this one. That request counts for the endpoint. */
+    public void adopt(Course other) {
+        retries = other.retries;
+        connectNanos = other.connectNanos;
+        foundNanos = other.foundNanos;
+    }
+
     public void received(long bytes) {
         bytesIn += bytes;
     }

@@ -99,7 +99,8 @@ final class BackendCall {
         return bond.hasSession(candidate, request.head(), request.client(), worker.nowNanos());
     }
 
-    void begin(Pool chosen, long nowNanos) {
+    /** The session and the hash key are read from {@code unedited}, which is the request's head unless it is a fetch. */
+    void begin(Pool chosen, RequestHead unedited, long nowNanos) {
         RequestHead head = request.head();
         pool = chosen;
         state = State.SEARCHING;
@@ -107,7 +108,7 @@ final class BackendCall {
         receiver.begin();
         recorder.pool(chosen);
         sender.sentBody.begin();
-        long key = readAffinity(chosen, nowNanos);
+        long key = readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
         chosen.load(worker).exchangeBegun();
         repeats.begin(chosen);
@@ -115,8 +116,7 @@ final class BackendCall {
     }
 
     /** Finds the client's sticky session, and returns the request's key for a pool that hashes. */
-    private long readAffinity(Pool chosen, long nowNanos) {
-        RequestHead head = request.head();
+    private long readAffinity(Pool chosen, RequestHead head, long nowNanos) {
         KeyRule rule = chosen.keyRuleOrNull();
         long key = rule == null ? 0 : RequestKey.of(rule, head, request.client());
         bond.read(chosen, head, request.client(), nowNanos);
@@ -133,7 +133,7 @@ final class BackendCall {
         pool = current;
         recorder.pool(current);
         bond.end();
-        search.usePool(current, readAffinity(current, worker.nowNanos()));
+        search.usePool(current, readAffinity(current, request.head(), worker.nowNanos()));
     }
 
     /** Whether the request waits for an endpoint below its limit. */

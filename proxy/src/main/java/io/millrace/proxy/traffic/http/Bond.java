@@ -59,6 +59,13 @@ final class Bond {
         }
     }
 
+    /** Takes the proxy's own cookie out of a request, without beginning with it. */
+    void removeCookie(Pool pool, RequestHead head) {
+        if (pool.affinityOrNull() instanceof CookieAffinity affinity) {
+            cookie.takeOut(affinity, head);
+        }
+    }
+
     /** Whether the request has a session with {@code pool}. It changes nothing; call it before {@link #read}. */
     boolean hasSession(Pool pool, RequestHead head, Client client, long nowNanos) {
         if (pool.affinityOrNull() instanceof CookieAffinity affinity) {

@@ -37,6 +37,14 @@ final class CookieBond {
     /** Begins with a request: takes the cookie out of it. */
     void read(Pool of, CookieAffinity by, RequestHead head) {
         pool = of;
+        if (takeOut(by, head) && found < 0) {
+            pool.counters().affinity().ignored().increment();
+            outcome = AffinityOutcome.IGNORED;
+        }
+    }
+
+    /** Takes the cookie out of a request, and returns whether it had one. Counts nothing. */
+    boolean takeOut(CookieAffinity by, RequestHead head) {
         affinity = by;
         found = NONE;
         outcome = null;
@@ -46,10 +54,7 @@ final class CookieBond {
                 some |= takeOut(head, field);
             }
         }
-        if (some && found < 0) {
-            pool.counters().affinity().ignored().increment();
-            outcome = AffinityOutcome.IGNORED;
-        }
+        return some;
     }
 
     /* A client may send several of one name, as for two paths: the first one that names an endpoint counts, and all go. */

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.config.PoolTimeouts;
+import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.loop.Deadline;
@@ -46,6 +48,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
 
     /*
      *   IDLE ──begin──> FILTERING ──pool──> FORWARDING ──end──> IDLE
+     *                       ├──interceptor──> INTERCEPTED ──end──> IDLE
      *                       └──local response, or a failure from any state──> RESPONDING ──end──> IDLE
      *
      * The deadline is that of a pause, of a wait for a backend connection, of the response head once the request is complete, or
@@ -55,6 +58,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         IDLE,
         FILTERING,
         FORWARDING,
+        INTERCEPTED,
         RESPONDING
     }
 
@@ -75,6 +79,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     private HttpSettings settings;
     private RequestHead head;
     private Subrequest subrequest;
+    private Interception interception;
 
     /** The timeout of the whole request; 0 for none. */
     private long requestNanos;
@@ -141,15 +146,28 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         onResumed(Decision.CONTINUE);
     }
 
+    /** Begins with the edited request of a {@link Fetch}. Its session and hash key are those of {@code unedited}. */
+    void beginFetch(RoutePlan plan, Pool pool, RequestHead edited, RequestHead unedited, Exchange of) {
+        take(plan, edited, of.settings);
+        recorder.beginFetch(plan, of.recorder, begunNanos);
+        request.begin(plan, head, of.request.client(), of.request.trusted(), null);
+        call(pool, unedited, begunNanos);
+        backend.sendRest();
+    }
+
     private void open(RoutePlan plan, RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
+        take(plan, requestHead, current);
+        AccessRecord record = recorder.begin(plan, head, current, trusted, client, downstream, begunNanos);
+        request.begin(plan, head, client, trusted, record);
+    }
+
+    private void take(RoutePlan plan, RequestHead requestHead, HttpSettings current) {
         settings = current;
         head = requestHead;
         requestNanos = plan.forwarding().timeouts().requestNanos(current.requestNanos());
         begunNanos = worker.nowNanos();
         movedNanos = begunNanos;
         state = State.FILTERING;
-        AccessRecord record = recorder.begin(plan, head, current, trusted, client, downstream, begunNanos);
-        request.begin(plan, head, client, trusted, record);
         responder.begin(head.method() == Method.HEAD);
     }
 
@@ -169,14 +187,42 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
             fail(Failure.NO_ROUTE);
             return;
         }
+        Interceptor interceptor = request.plan().forwarding().interceptor();
+        if (interceptor == null || !interceptor.intercept(request, pool)) {
+            call(pool, head, nowNanos);
+        }
+    }
+
+    private void call(Pool pool, RequestHead unedited, long nowNanos) {
         state = State.FORWARDING;
         if (requestNanos > 0) {
             arm(requestNanos);
         }
-        backend.begin(pool, nowNanos);
+        backend.begin(pool, unedited, nowNanos);
     }
 
-    private void respond(LocalResponse response, long nowNanos) {
+    /** Gives the request to an interceptor in place of the backend call. */
+    Interception intercept(Pool pool, Interception.Handler handler) {
+        state = State.INTERCEPTED;
+        interception = new Interception(http, this, downstream, request, responder, pool, handler);
+        return interception;
+    }
+
+    boolean intercepted() {
+        return interception != null;
+    }
+
+    /** An interceptor's response has begun, and the client sets its pace. */
+    void onInterceptorResponding() {
+        state = State.RESPONDING;
+        armIdle();
+    }
+
+    ExchangeRecorder recorder() {
+        return recorder;
+    }
+
+    void respond(LocalResponse response, long nowNanos) {
         state = State.RESPONDING;
         recorder.responding(response, nowNanos);
         if (responder.send(response, this)) {
@@ -205,6 +251,9 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     void onDownstreamWritable() {
         backend.resumeResponse();
         responder.resume();
+        if (interception != null) {
+            interception.onWritable();
+        }
     }
 
     @Override
@@ -254,7 +303,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
 
     @Override
     public boolean willSend(HeaderName name) {
-        return settings.forwarded().sends(head, name, request.trusted());
+        return settings.forwarded().sends(request.head(), name, request.trusted());
     }
 
     @Override
@@ -328,9 +377,14 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
             return;
         }
         long nowNanos = worker.coarseNanos();
+        if (state == State.INTERCEPTED && interception.onTimeout()) {
+            return;
+        }
         if (state == State.FILTERING || requestNanos > 0 && nowNanos - begunNanos >= requestNanos) {
             timeouts().recordExpiry(request);
             backend.fail(Failure.REQUEST_TIMEOUT);
+        } else if (state == State.INTERCEPTED) {
+            arm(PoolTimeouts.NEVER.toNanos());
         } else if (!backend.onSearchDeadline(nowNanos)) {
             checkIdle();
         }
@@ -372,15 +426,21 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     /** Ends without telling the client, which has left or is told by its connection: nothing more reaches the backend. */
     void abandon(Failure failure) {
         if (state != State.IDLE) {
-            recorder.failed(failure, phase(), backend.answering() || state == State.RESPONDING);
+            recorder.failed(failure, phase(), answering() || state == State.RESPONDING);
             end(false);
         }
+    }
+
+    /** Whether a backend's response is on its way to the client. */
+    private boolean answering() {
+        return state == State.INTERCEPTED ? interception.responding() : backend.answering();
     }
 
     private Phase phase() {
         return switch (state) {
             case IDLE, FILTERING -> Phase.REQUEST;
             case FORWARDING -> backend.phase();
+            case INTERCEPTED -> answering() ? Phase.DATA : Phase.ANSWER_HEAD;
             case RESPONDING -> Phase.DATA;
         };
     }
@@ -406,6 +466,11 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         giveBackHead();
         responder.close();
         backend.stop(reuseUpstream);
+        if (interception != null) {
+            Interception ended = interception;
+            interception = null;
+            ended.close();
+        }
     }
 
     void giveBackHead() {
@@ -453,6 +518,9 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         if (subrequest != null) {
             subrequest.addTo(footprint);
         }
+        if (interception != null) {
+            interception.addTo(footprint);
+        }
         footprint.add(recorder.heldBytes() + responder.heldBytes());
         backend.addTo(footprint);
     }
@@ -465,7 +533,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
                 && footprint.nowNanos() - movedNanos < Math.min(UPLOAD_PAUSE_NANOS, movedNanos - begunNanos);
         HolderState unblocked = switch (state) {
             case IDLE -> HolderState.IDLE;
-            case FILTERING, FORWARDING -> uploading || backend.answering() ? HolderState.ACTIVE : HolderState.WAITING;
+            case FILTERING, FORWARDING, INTERCEPTED -> uploading || answering() ? HolderState.ACTIVE : HolderState.WAITING;
             case RESPONDING -> HolderState.ACTIVE;
         };
         return footprint.endTransfer(begunNanos, unblocked);

@@ -39,7 +39,13 @@ final class ExchangeRecorder {
     private final Worker worker;
     private final HttpCounters counters;
     private final Course course = new Course();
-    private final Marks marks = new Marks();
+    private Marks marks = new Marks();
+    /** Whether a fetch has the marks too, so that the next request needs its own. */
+    private boolean marksShared;
+    /** Whether this is a {@link Fetch}. The requests that wait for it count its failure, unless they get a stale response. */
+    private boolean fetch;
+
+    private @Nullable AffinityOutcome affinity;
 
     private @Nullable HttpSettings settings;
     private @Nullable Client client;
@@ -81,6 +87,10 @@ final class ExchangeRecorder {
         countsBytes = true;
         unserved = false;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
+        if (marksShared) {
+            marks = new Marks();
+            marksShared = false;
+        }
         if (current.forwarded().config().requestId()) {
             marks.id().renew(worker.random());
         }
@@ -96,6 +106,27 @@ final class ExchangeRecorder {
             keepRequest(record, head, current, trusted);
         }
         return record;
+    }
+
+    /** Starts the one request of a {@link Fetch}, which has the ID and the trace of its client's request. */
+    void beginFetch(RoutePlan plan, ExchangeRecorder of, long nowNanos) {
+        fetch = true;
+        client = of.client;
+        marks = of.marks;
+        of.marksShared = true;
+        countsBytes = true;
+        course.begin(plan.tally(), nowNanos, nowNanos);
+    }
+
+    /** Takes what the access log says about the backend from the request's own fetch. */
+    void adopt(ExchangeRecorder ofFetch) {
+        pool(requireNonNull(ofFetch.pool));
+        course.adopt(ofFetch.course);
+        affinity(ofFetch.affinity);
+        endpoint = ofFetch.endpoint;
+        if (endpoint != null) {
+            logEndpoint(endpoint);
+        }
     }
 
     private void keepRequest(AccessRecord line, RequestHead head, HttpSettings current, boolean trusted) {
@@ -217,7 +248,7 @@ final class ExchangeRecorder {
         };
         endedBy(why.by(), phase);
         requireNonNull(counters.failures().get(why)).increment();
-        if (pool != null) {
+        if (pool != null && !fetch) {
             pool.counters().failures().add(why.word());
             if (why == Failure.UNAVAILABLE) {
                 pool.counters().unavailable().increment();
@@ -229,6 +260,7 @@ final class ExchangeRecorder {
     }
 
     void affinity(@Nullable AffinityOutcome outcome) {
+        affinity = outcome;
         if (record != null) {
             record.affinity(outcome);
         }
@@ -238,6 +270,9 @@ final class ExchangeRecorder {
         countsBytes = false;
         course.end(worker.nowNanos());
         worker.reports().ended(course);
+        if (fetch) {
+            return;
+        }
         counters.ended().increment();
         if (unserved || course.status() >= 500) {
             counters.errors().increment();

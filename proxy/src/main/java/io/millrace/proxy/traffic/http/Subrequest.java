@@ -3,8 +3,6 @@ package io.millrace.proxy.traffic.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.net.loop.Footprint;
-import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.policy.SubrequestResponse;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class Subrequest implements DownstreamStream {
+final class Subrequest extends BodilessStream {
     private static final int MAX_BODY_BYTES = 64 * 1024;
 
     /** The head is made from one that has passed its listener's limits. */
@@ -42,7 +40,6 @@ final class Subrequest implements DownstreamStream {
 
     private final HttpWorker http;
     private final Exchange exchange;
-    private final PrivateUpstreams privateUpstreams;
     private final Consumer<SubrequestResponse> listener;
     private final List<Header> headers = new ArrayList<>();
     private final StringBuilder body = new StringBuilder();
@@ -52,11 +49,9 @@ final class Subrequest implements DownstreamStream {
 
     /** The listener is called once, unless {@link #cancel} comes first. */
     Subrequest(HttpWorker http, Consumer<SubrequestResponse> listener) {
+        super(http.worker());
         this.http = http;
         this.listener = listener;
-        this.privateUpstreams = new PrivateUpstreams(http.worker());
-        // Closed, so that a connection that has carried a login is never used again.
-        privateUpstreams.close();
         this.exchange = new Exchange(http, this, UNREPORTED);
     }
 
@@ -113,22 +108,9 @@ final class Subrequest implements DownstreamStream {
     }
 
     @Override
-    public boolean prepareError(Failure failure) {
-        return false;
-    }
-
-    @Override
     public void abortAnswer(Failure failure) {
         exchange.dispose();
         listener.accept(new SubrequestResponse(failure.status() > 502 ? failure.status() : 502, List.of(), "", true));
-    }
-
-    @Override
-    public void resumeRequest() {}
-
-    @Override
-    public boolean requestComplete() {
-        return true;
     }
 
     @Override
@@ -137,42 +119,8 @@ final class Subrequest implements DownstreamStream {
     }
 
     @Override
-    public boolean speaksGrpc() {
-        return false;
-    }
-
-    @Override
-    public Spoken spoken() {
-        return Spoken.HTTP_1_1;
-    }
-
-    @Override
-    public PrivateUpstreams privateUpstreams() {
-        return privateUpstreams;
-    }
-
-    @Override
-    public long arrivedNanos(long nowNanos) {
-        return nowNanos;
-    }
-
-    @Override
-    public long callNanos() {
-        return Long.MAX_VALUE;
-    }
-
-    @Override
     public void answerInterim(ResponseHead head) {}
 
     @Override
-    public void spliceAnswer(TcpSocket source, long bytes) {}
-
-    @Override
     public void flushAnswer() {}
-
-    @Override
-    public void answerSwitched(
-            ResponseHead head, TcpSocket backend, boolean backendEnded, ByteBuf early, long idleNanos) {
-        throw new IllegalStateException("a subrequest asks for no upgrade");
-    }
 }

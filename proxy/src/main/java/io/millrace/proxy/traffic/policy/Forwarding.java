@@ -8,15 +8,17 @@ import org.jspecify.annotations.Nullable;
  * The policies of a route that act on the way to the backend.
  *
  * @param edits of the request's headers: the listener's, then the route's
+ * @param interceptor may serve a request in place of its pool
  */
 @NullMarked
 public record Forwarding(
         List<RequestEdit> edits,
         @Nullable BodyLimit bodyLimit,
         RouteTimeouts timeouts,
-        @Nullable Retries retries) {
+        @Nullable Retries retries,
+        @Nullable Interceptor interceptor) {
 
-    public static final Forwarding PLAIN = new Forwarding(List.of(), null, RouteTimeouts.INHERITED, null);
+    public static final Forwarding PLAIN = new Forwarding(List.of(), null, RouteTimeouts.INHERITED, null, null);
 
     public Forwarding {
         edits = List.copyOf(edits);

@@ -18,6 +18,7 @@ public final class PlanBuilder {
     private @Nullable BodyLimit bodyLimit;
     private RouteTimeouts timeouts = RouteTimeouts.INHERITED;
     private @Nullable Retries retries;
+    private @Nullable Interceptor interceptor;
 
     public void filterRequests(RequestFilter filter) {
         requestFilters.add(filter);
@@ -48,6 +49,10 @@ public final class PlanBuilder {
         this.retries = retries;
     }
 
+    public void intercept(Interceptor interceptor) {
+        this.interceptor = interceptor;
+    }
+
     /** Adds the filters and edits of a listener's policy, which can have no other steps. */
     public void include(PlanBuilder shared) {
         if (shared.action != null || !shared.forwarding(List.of()).equals(Forwarding.PLAIN)) {
@@ -71,6 +76,6 @@ public final class PlanBuilder {
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {
-        return new Forwarding(edits, bodyLimit, timeouts, retries);
+        return new Forwarding(edits, bodyLimit, timeouts, retries, interceptor);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.RouteConfig;
 import java.util.List;
@@ -12,12 +13,24 @@ import org.jspecify.annotations.Nullable;
  * What a policy may use while it is compiled.
  *
  * @param listener the listener's name
+ * @param listenerPolicies those of the listener itself
  * @param route null for a listener's shared policy, and for requests that match no route
  * @param pools finds the pools that the policy names
+ * @param parts the running parts of the node's features
  */
 @NullMarked
 public record PolicyContext(
-        String listener, @Nullable RouteConfig route, PolicyScope scope, Function<String, Pool> pools) {
+        String listener,
+        Policies listenerPolicies,
+        @Nullable RouteConfig route,
+        PolicyScope scope,
+        Function<String, Pool> pools,
+        List<?> parts) {
+
+    /** The part of the feature that the policy belongs to. It has prepared the same configuration. */
+    public <T> T part(Class<T> type) {
+        return parts.stream().filter(type::isInstance).map(type::cast).findFirst().orElseThrow();
+    }
 
     public Pool pool(String name) {
         return pools.apply(name);

@@ -63,6 +63,7 @@ public final class Request {
     private boolean trusted;
     private @Nullable Client realClient;
     private @Nullable String user;
+    private boolean authenticated;
     private @Nullable List<String> responseCookies;
 
     /** The headers from this index on were added by header edits. */
@@ -88,6 +89,7 @@ public final class Request {
         firstEdit = Integer.MAX_VALUE;
         realClient = null;
         user = null;
+        authenticated = false;
         responseCookies = null;
         if (record != null && record.wantsRealClient()) {
             record.realClient(realClient());
@@ -147,7 +149,17 @@ public final class Request {
         return user;
     }
 
+    /** Whether a policy has verified who sent the request, even if it did not learn a name. */
+    public boolean authenticated() {
+        return authenticated;
+    }
+
+    public void markAuthenticated() {
+        authenticated = true;
+    }
+
     public void setUser(String name) {
+        authenticated = true;
         user = name;
         if (record != null) {
             record.user(name);
@@ -201,6 +213,18 @@ public final class Request {
             }
         }
         edited.suppress(name.kind());
+    }
+
+    /** Applies the route's header edits to a copy of the head, and leaves the head itself as it is. */
+    public void editCopy(RequestHead copy) {
+        RequestHead original = head;
+        head = copy;
+        try {
+            plan().forwarding().edit(this);
+        } finally {
+            head = original;
+            firstEdit = Integer.MAX_VALUE;
+        }
     }
 
     /** Header edits follow, which variables do not see. */

@@ -177,6 +177,30 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         reset();
     }
 
+    /** Makes this head equal to a COMPLETE one, with its edits. */
+    final void copyFrom(Head other) {
+        reset(other.rules);
+        feed(other.bytes, 0, other.length);
+        if (kinds.length < other.fieldCount) {
+            offsets = new int[other.offsets.length];
+            kinds = new FieldName[other.kinds.length];
+            dropped = new boolean[other.dropped.length];
+        }
+        System.arraycopy(other.offsets, 0, offsets, 0, OFFSETS_PER_FIELD * other.fieldCount);
+        System.arraycopy(other.kinds, 0, kinds, 0, other.fieldCount);
+        System.arraycopy(other.dropped, 0, dropped, 0, other.fieldCount);
+        position = other.length;
+        length = other.length;
+        fieldCount = other.fieldCount;
+        addedFields = other.addedFields;
+        neverIndexed = other.neverIndexed;
+        oddNames = other.oddNames;
+        connectionAuth = other.connectionAuth;
+        bareLineFeeds = other.bareLineFeeds;
+        minorVersion = other.minorVersion;
+        meaning.copyFrom(other.meaning);
+    }
+
     // ---- what was read
 
     /** The array that the offsets point into; another one after {@link #room}. */

@@ -41,6 +41,15 @@ final class Meaning {
         options = 0;
     }
 
+    void copyFrom(Meaning other) {
+        close = other.close;
+        keepAlive = other.keepAlive;
+        upgrade = other.upgrade;
+        chunked = other.chunked;
+        contentLength = other.contentLength;
+        options = other.options;
+    }
+
     boolean close() {
         return close;
     }

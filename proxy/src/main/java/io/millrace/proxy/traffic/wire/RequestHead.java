@@ -49,6 +49,28 @@ public final class RequestHead extends Head {
         resetStartLine();
     }
 
+    /** Makes this head equal to a COMPLETE one, with its edits. */
+    public void copyRequest(RequestHead other) {
+        copyFrom(other);
+        methodStart = other.methodStart;
+        methodEnd = other.methodEnd;
+        method = other.method;
+        targetStart = other.targetStart;
+        versionStart = other.versionStart;
+        target.read(bytes(), targetStart, targetEnd());
+        hostStart = other.hostStart;
+        hostEnd = other.hostEnd;
+        authorityEnd = other.authorityEnd;
+        expectContinue = other.expectContinue;
+        upgradeRequested = other.upgradeRequested;
+        pathNeverIndexed = other.pathNeverIndexed;
+        suppressed = other.suppressed;
+        rewrittenHost = other.rewrittenHost;
+        if (other.rewrittenEnd != 0) {
+            rewriteTarget(other.rewritten, other.rewrittenPathEnd, other.rewrittenEnd);
+        }
+    }
+
     /** As {@link #neverIndexed(int)}, for {@code :path}. */
     public boolean pathNeverIndexed() {
         return pathNeverIndexed;

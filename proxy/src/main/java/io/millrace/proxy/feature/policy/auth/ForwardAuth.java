@@ -91,6 +91,7 @@ final class ForwardAuth implements RequestFilter {
 
     private void allow(Request request, SubrequestResponse response) {
         request.record(allowed);
+        request.markAuthenticated();
         for (HeaderName name : copied) {
             response.values(name.toString()).forEach(value -> request.addHeader(name, value));
         }

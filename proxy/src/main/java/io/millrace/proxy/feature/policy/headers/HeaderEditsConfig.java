@@ -51,6 +51,13 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
     }
 
     @Override
+    public String requestEdits() {
+        return key.equals(REQUEST)
+                ? edits.stream().map(edit -> edit + " " + edit.value().text()).collect(Collectors.joining("\n"))
+                : "";
+    }
+
+    @Override
     public String describe() {
         return key + ": " + edits.stream().map(Edit::toString).collect(Collectors.joining(", "));
     }

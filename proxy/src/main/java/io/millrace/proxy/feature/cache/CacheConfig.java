@@ -1,0 +1,45 @@
+package io.millrace.proxy.feature.cache;
+
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.config.PolicyConfig;
+import org.jspecify.annotations.NullMarked;
+
+import static io.millrace.proxy.feature.cache.Directives.ABSENT;
+
+/**
+ * The {@code cache} policy. Each time applies to the responses that do not state their own.
+ *
+ * @param defaultTtl null if responses without a lifetime are not cached
+ */
+@NullMarked
+record CacheConfig(@Nullable Duration defaultTtl, Duration staleWhileRevalidate, Duration staleIfError)
+        implements PolicyConfig {
+
+    long lifetimeNanos(Freshness response) {
+        return nanos(response.lifetime(), defaultTtl == null ? Duration.ZERO : defaultTtl);
+    }
+
+    long whileRevalidateNanos(Freshness response) {
+        return nanos(response.whileRevalidate(), staleWhileRevalidate);
+    }
+
+    long ifErrorNanos(Freshness response) {
+        return nanos(response.ifError(), staleIfError);
+    }
+
+    private static long nanos(long statedSeconds, Duration otherwise) {
+        return statedSeconds == ABSENT ? otherwise.toNanos() : TimeUnit.SECONDS.toNanos(statedSeconds);
+    }
+
+    @Override
+    public String describe() {
+        return "cache: default-ttl " + (defaultTtl == null ? "none" : text(defaultTtl)) + ", stale-while-revalidate "
+                + text(staleWhileRevalidate) + ", stale-if-error " + text(staleIfError);
+    }
+
+    private static String text(Duration time) {
+        return time.toMillis() % 1000 == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
+    }
+}

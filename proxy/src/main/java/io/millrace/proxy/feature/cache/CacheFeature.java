@@ -1,0 +1,53 @@
+package io.millrace.proxy.feature.cache;
+
+import io.millrace.proxy.control.Feature;
+import java.util.List;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Config;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Section;
+
+/** The node's side of the cache: its size, status and purging. {@link CacheSpec} turns it on for a route. */
+@NullMarked
+public final class CacheFeature implements Feature {
+
+    /** The configured size; 0 for the default. */
+    record Size(long bytes) {}
+
+    private static final Key<Long> SIZE = Key.withDefault(
+            "size",
+            Scalars.autoOrSize("1MiB", "1024GiB"),
+            "auto",
+            "Memory for all cached responses; one may take an eighth. auto is 256MiB, or a quarter of the maximum heap if"
+                    + " that is less");
+
+    private static final Key<Values> CACHE = Key.optional(
+            "cache", new Section(List.of(SIZE)), "the default size", "The store of all routes that have a cache");
+
+    @Override
+    public List<Key<?>> keys(Place place) {
+        return place == Place.TOP_LEVEL ? List.of(CACHE) : List.of();
+    }
+
+    @Override
+    public Record build(Values root, Reading reading) {
+        Values cache = root.of(CACHE);
+        return new Size(cache == null ? 0 : cache.of(SIZE));
+    }
+
+    @Override
+    public List<String> summary(Config config) {
+        int routes = RouteIds.of(config).size();
+        return routes == 0 ? List.of() : List.of("cached routes " + routes);
+    }
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new NodeCache();
+    }
+}

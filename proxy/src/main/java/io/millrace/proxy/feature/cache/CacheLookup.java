@@ -1,0 +1,364 @@
+package io.millrace.proxy.feature.cache;
+
+import io.millrace.proxy.traffic.accesslog.Ending.Side;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.backend.pool.Pool;
+import java.util.List;
+import io.millrace.proxy.config.PoolTimeouts;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.Method;
+import io.millrace.proxy.traffic.http.Fetch;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.Interception;
+
+/**
+ * One GET or HEAD request on a route with a cache: it is served from a stored response, from another request's fill, or from
+ * a fill of its own.
+ *
+ * <p>Threading: the worker of the client's connection. Limits: it waits for {@value #MAX_JOINS} fills of others at most.
+ */
+@NullMarked
+final class CacheLookup implements Interception.Handler, Fill.Owner {
+
+    /** The first response may turn out to vary, or to be for another kind of user. */
+    private static final int MAX_JOINS = 2;
+
+    /** A backend that takes longer counts as failing for a request that a stale response can serve. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final String HIT = Freshness.CACHE_NAME + "; hit";
+    private static final String IF_ERROR = "; detail=stale-if-error";
+
+    private final RouteCache route;
+    private final CacheConfig config;
+    private final CacheStore store;
+    private final Request policyRequest;
+    private final Pool pool;
+    private final Interception client;
+    private final CacheRequest request;
+
+    private @Nullable Fill fill;
+    /** Its callback at another request's fill. */
+    private @Nullable Consumer<Fill.Result> waiter;
+
+    private @Nullable Fetch relayed;
+    private @Nullable StoredSender sender;
+
+    /** The start of Cache-Status once the request has needed the backend. */
+    private String forwarded = "";
+    /** What the responses for this URL were last seen to vary on. */
+    private List<HeaderName> vary = List.of();
+
+    private int joins;
+    /** Whether its own fill has asked for the whole response in place of the client's range. */
+    private boolean rangeRemoved;
+
+    private CacheLookup(RouteCache route, Request policyRequest, Pool pool) {
+        this.route = route;
+        this.config = route.config;
+        this.store = route.store;
+        this.policyRequest = policyRequest;
+        this.pool = pool;
+        this.client = Interception.begin(policyRequest, pool, this);
+        this.request = CacheRequest.of(policyRequest, client.forwarded(), route.id, pool);
+    }
+
+    static void begin(RouteCache route, Request request, Pool pool) {
+        new CacheLookup(route, request, pool).lookUp();
+    }
+
+    private void lookUp() {
+        long nowNanos = client.worker().nowNanos();
+        List<StoredResponse> variants = store.variants(request.url(), nowNanos);
+        StoredResponse stored = select(variants);
+        if (stored != null && tryServeStored(stored, nowNanos)) {
+            return;
+        }
+        String reason = stored != null
+                ? (stored.leftNanos(config, nowNanos) > 0 ? "request" : "stale")
+                : (variants.isEmpty() ? "uri-miss" : "vary-miss");
+        forwarded = Freshness.CACHE_NAME + "; fwd=" + reason;
+        if (request.control().has("only-if-cached")) {
+            count(CacheOutcome.MISS);
+            client.respond(RouteCache.NOT_STORED);
+        } else {
+            fetch(stored, nowNanos);
+        }
+    }
+
+    private @Nullable StoredResponse select(List<StoredResponse> variants) {
+        for (int i = 0; i < variants.size(); i++) {
+            StoredResponse each = variants.get(i);
+            if (each.variant.scope().equals(request.scope())) {
+                vary = each.variant.names();
+                if (fits(each)) {
+                    return each;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean fits(StoredResponse response) {
+        return request.shares(response.freshness) && response.variant.fits(request.scope(), client.forwarded());
+    }
+
+    // ---- without waiting
+
+    private boolean tryServeStored(StoredResponse stored, long nowNanos) {
+        long leftNanos = stored.leftNanos(config, nowNanos);
+        boolean accepted = request.accepts(stored.ageNanos(nowNanos), leftNanos);
+        if (accepted && leftNanos > 0) {
+            return tryServe(stored, CacheOutcome.HIT, HIT, "");
+        }
+        PoolBreaker breaker = breaker();
+        boolean poolFails = breaker.open() || !pool.canServe();
+        boolean onError = (poolFails || stored.failing) && stored.coversError(config, nowNanos);
+        if (!onError && !(accepted && leftNanos + config.whileRevalidateNanos(stored.freshness) > 0)) {
+            return false;
+        }
+        boolean due = !stored.failing || nowNanos - stored.failedNanos >= PoolBreaker.RETRY_NANOS;
+        if (due && store.fills.find(key()) == null && (!poolFails || breaker.tryProbe(nowNanos))) {
+            new Fill(route, request, key(), client.worker()).refreshInBackground(client, stored);
+        }
+        return onError
+                ? tryServe(stored, CacheOutcome.STALE_ON_ERROR, HIT, IF_ERROR)
+                : tryServe(stored, CacheOutcome.STALE, HIT, "; detail=stale-while-revalidate");
+    }
+
+    // ---- waiting for a fill
+
+    private void fetch(@Nullable StoredResponse stored, long nowNanos) {
+        Fills.Key key = key();
+        boolean unshared = store.fills.isUnshared(request, nowNanos);
+        boolean collapses = !unshared && joins < MAX_JOINS && !request.control().has("no-cache");
+        Fill own = new Fill(route, request, key, client.worker());
+        Fill other = !collapses ? null : isGet() ? store.fills.offer(key, own) : store.fills.find(key);
+        if (other == null) {
+            boolean whole = stored != null || (isGet() && !unshared);
+            start(own, stored, whole);
+            return;
+        }
+        Consumer<Fill.Result> callback = new Waiter();
+        if (other.join(callback)) {
+            joins++;
+            waiter = callback;
+            await(other, stored);
+        } else {
+            // That fill has just ended, and may have stored the response.
+            lookUp();
+        }
+    }
+
+    private void start(Fill own, @Nullable StoredResponse stored, boolean whole) {
+        rangeRemoved = whole && client.forwarded().find(Conditions.RANGE) >= 0;
+        await(own, stored);
+        own.start(client, this, stored, whole);
+    }
+
+    private void await(Fill awaited, @Nullable StoredResponse stored) {
+        fill = awaited;
+        long nowNanos = client.worker().nowNanos();
+        boolean covered = stored != null && stored.coversError(config, nowNanos);
+        client.await(covered ? Math.max(0, awaited.begunNanos() + PATIENCE_NANOS - nowNanos) : PoolTimeouts.NEVER.toNanos());
+    }
+
+    /** Brings the result of another request's fill to this worker. */
+    private final class Waiter implements Consumer<Fill.Result> {
+
+        @Override
+        public void accept(Fill.Result result) {
+            client.worker().tryExecute(() -> {
+                if (equals(waiter)) {
+                    onJoinedResult(result);
+                }
+            });
+        }
+    }
+
+    private void onJoinedResult(Fill.Result result) {
+        if (result instanceof Fill.Arrived arrived) {
+            StoredResponse response = arrived.response();
+            vary = response.variant.names();
+            if (fits(response)
+                    && config.lifetimeNanos(response.freshness) > 0
+                    && tryServe(response, CacheOutcome.COLLAPSED, forwarded(arrived.backendStatus()), "; collapsed")) {
+                return;
+            }
+        } else if (tryCoverError(result)) {
+            return;
+        } else if (result instanceof Fill.Failed failed && failed.failure().status() >= 503) {
+            // The pool is at fault, and not the other client's request.
+            fail(failed.failure());
+            return;
+        }
+        leaveFill();
+        lookUp();
+    }
+
+    @Override
+    public boolean tryRelay(Fetch fetch, ResponseHead head, BodyFraming framing) {
+        boolean rangeWanted = rangeRemoved && head.status() == 200;
+        if (fill == null || rangeWanted || (Fill.isError(head.status()) && fallback() != null)) {
+            return false;
+        }
+        leaveFill();
+        relayed = fetch;
+        count(CacheOutcome.MISS);
+        head.add(RouteCache.CACHE_STATUS, forwarded(head.status()));
+        fetch.relay(head, framing);
+        return true;
+    }
+
+    @Override
+    public void onOwnResult(Fill.Result result) {
+        Fill own = fill;
+        if (own == null) {
+            return;
+        }
+        // The body is opened now, before it can overflow. The rest takes a turn of its own, outside the backend's read.
+        StoredSender opened = result instanceof Fill.Arrived arrived ? StoredSender.open(client, arrived.response()) : null;
+        sender = opened;
+        client.worker().tryExecute(() -> {
+            if (own.equals(fill)) {
+                onOwnResultLater(result, opened);
+            }
+        });
+    }
+
+    private void onOwnResultLater(Fill.Result result, @Nullable StoredSender opened) {
+        if (opened != null && result instanceof Fill.Arrived arrived) {
+            int status = arrived.backendStatus();
+            CacheOutcome outcome = status == 304 ? CacheOutcome.REVALIDATED : CacheOutcome.MISS;
+            serve(opened, arrived.response(), outcome, forwarded(status), arrived.stored() ? "; stored" : "");
+        } else if (tryCoverError(result)) {
+            return;
+        } else if (result instanceof Fill.Failed failed) {
+            fail(failed.failure());
+        } else {
+            // The whole response is too large for the cache, or not for it at all: the backend serves the range.
+            leaveFill();
+            start(new Fill(route, request, key(), client.worker()), null, false);
+        }
+    }
+
+    @Override
+    public boolean onTimeout() {
+        StoredResponse stale = sender == null && fill != null ? fallback() : null;
+        if (stale != null && waiter == null) {
+            breaker().onFailure(stale, client.worker().nowNanos());
+        }
+        return stale != null && tryServeFallback(stale, forwarded);
+    }
+
+    /** Serves a stale response if the result is an error, and there is one. */
+    private boolean tryCoverError(Fill.Result result) {
+        int status = result instanceof Fill.Unshared unshared ? unshared.backendStatus() : 0;
+        boolean failed = result instanceof Fill.Failed each && each.failure().side() != Side.DOWNSTREAM;
+        StoredResponse stale = failed || Fill.isError(status) ? fallback() : null;
+        return stale != null && tryServeFallback(stale, failed ? forwarded : forwarded(status));
+    }
+
+    private boolean tryServeFallback(StoredResponse stale, String cacheStatus) {
+        leaveFill();
+        if (!tryServe(stale, CacheOutcome.STALE_ON_ERROR, cacheStatus, IF_ERROR)) {
+            // It has just been evicted.
+            fail(Failure.UNAVAILABLE);
+        }
+        return true;
+    }
+
+    /** It is looked up again, so that a purge since the first lookup counts. */
+    private @Nullable StoredResponse fallback() {
+        long nowNanos = client.worker().nowNanos();
+        StoredResponse stored = select(store.variants(request.url(), nowNanos));
+        return stored != null && stored.coversError(config, nowNanos) ? stored : null;
+    }
+
+    // ---- the response
+
+    private boolean tryServe(StoredResponse response, CacheOutcome outcome, String cacheStatus, String suffix) {
+        StoredSender opened = StoredSender.open(client, response);
+        if (opened != null) {
+            serve(opened, response, outcome, cacheStatus, suffix);
+        }
+        return opened != null;
+    }
+
+    private void serve(StoredSender opened, StoredResponse response, CacheOutcome outcome, String cacheStatus, String suffix) {
+        long nowNanos = client.worker().nowNanos();
+        sender = opened;
+        count(outcome);
+        if (outcome == CacheOutcome.STALE_ON_ERROR) {
+            pool.counters().cacheStaleOnError().increment();
+            breaker().onServedStale(nowNanos);
+        }
+        if (outcome != CacheOutcome.MISS && outcome != CacheOutcome.REVALIDATED) {
+            pool.counters().cacheServed().increment();
+        }
+        long ttlSeconds = Math.floorDiv(response.leftNanos(config, nowNanos), TimeUnit.SECONDS.toNanos(1));
+        opened.start(
+                cacheStatus + "; ttl=" + ttlSeconds + suffix,
+                nowNanos,
+                outcome == CacheOutcome.MISS ? null : store.counters.servedBytes);
+    }
+
+    private void fail(Failure failure) {
+        count(CacheOutcome.MISS);
+        client.fail(failure);
+    }
+
+    private void count(CacheOutcome outcome) {
+        route.count(policyRequest, outcome);
+    }
+
+    private String forwarded(int backendStatus) {
+        return forwarded + "; fwd-status=" + backendStatus;
+    }
+
+    private boolean isGet() {
+        return client.forwarded().method() == Method.GET;
+    }
+
+    private Fills.Key key() {
+        return new Fills.Key(request.url(), request.scope(), Variant.of(request.scope(), vary, client.forwarded()).values());
+    }
+
+    private PoolBreaker breaker() {
+        return store.fills.breaker(pool.name());
+    }
+
+    @Override
+    public void onWritable() {
+        if (sender != null) {
+            sender.resume();
+        } else if (relayed != null) {
+            relayed.resume();
+        }
+    }
+
+    @Override
+    public void onEnd() {
+        if (sender != null) {
+            sender.close();
+        }
+        if (relayed != null) {
+            relayed.cancel();
+        }
+        leaveFill();
+    }
+
+    private void leaveFill() {
+        if (fill != null) {
+            fill.leave(waiter);
+            fill = null;
+            waiter = null;
+        }
+    }
+}

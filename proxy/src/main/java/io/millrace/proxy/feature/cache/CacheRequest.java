@@ -1,0 +1,158 @@
+package io.millrace.proxy.feature.cache;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.Locale;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.net.tls.TlsFacts;
+import io.millrace.proxy.backend.pool.Pool;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.Request;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * What the cache needs to know of a request, as the backend would get it.
+ *
+ * @param url its host and target as they were received, without the scheme
+ */
+@NullMarked
+record CacheRequest(String url, Variant.Scope scope, Identity identity, Directives control) {
+
+    /** What the backend may know about the user. */
+    enum Identity {
+        ANONYMOUS,
+        COOKIE,
+        AUTHENTICATED
+    }
+
+    static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
+    static final HeaderName SURROGATE_CAPABILITY = HeaderName.of("Surrogate-Capability");
+
+    private static final HeaderName COOKIE = HeaderName.of("Cookie");
+    private static final HeaderName X_FORWARDED = HeaderName.of("X-Forwarded-");
+    private static final HeaderName[] CREDENTIALS = names("X-Api-Key", "X-Auth-Token");
+
+    /** Frameworks build links or choose a handler from these, and from X-Forwarded-*, without naming them in Vary. */
+    private static final HeaderName[] FORWARDING = names(
+            "X-Host",
+            "X-Original-Host",
+            "X-Original-URL",
+            "X-Original-URI",
+            "X-Rewrite-URL",
+            "X-Script-Name",
+            "X-Scheme",
+            "X-Url-Scheme",
+            "Front-End-Https",
+            "X-HTTP-Host-Override",
+            "X-HTTP-Method",
+            "X-HTTP-Method-Override",
+            "X-Method-Override",
+            "Surrogate-Capability");
+
+    private static final Pattern FORWARDED_ADDRESS = Pattern.compile("(?i)\\b(for|by)=\"?[\\w.:\\[\\]-]+\"?");
+
+    private static HeaderName[] names(String... names) {
+        return Stream.of(names).map(HeaderName::of).toArray(HeaderName[]::new);
+    }
+
+    static CacheRequest of(Request request, RequestHead head, String route, Pool pool) {
+        TlsFacts tls = request.client().tlsOrNull();
+        boolean authenticated = request.authenticated() || (tls != null && tls.verified());
+        boolean cookie = false;
+        String forwarding = rewrites(head);
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (head.dropped(field)) {
+                continue;
+            }
+            switch (head.kind(field)) {
+                case AUTHORIZATION -> authenticated = true;
+                case CLIENT_CERT, X_SSL_CLIENT_DN, X_SSL_CLIENT_SERIAL, X_SSL_CLIENT_SHA256 ->
+                    authenticated |= isForwarded(request, head, field);
+                case X_FORWARDED_HOST, X_FORWARDED_PROTO ->
+                    forwarding += isForwarded(request, head, field) ? line(head, field) : "";
+                case FORWARDED ->
+                    forwarding += isForwarded(request, head, field)
+                            ? FORWARDED_ADDRESS.matcher(line(head, field)).replaceAll("")
+                            : "";
+                case OTHER -> {
+                    cookie |= COOKIE.matches(head, field);
+                    authenticated |= isAny(CREDENTIALS, head, field);
+                    if (X_FORWARDED.isPrefixOf(head, field) || isAny(FORWARDING, head, field)) {
+                        forwarding += line(head, field);
+                    }
+                }
+                default -> {}
+            }
+        }
+        return new CacheRequest(
+                url(head),
+                new Variant.Scope(route, pool.name(), request.client().secure(), forwarding),
+                authenticated ? Identity.AUTHENTICATED : cookie ? Identity.COOKIE : Identity.ANONYMOUS,
+                Directives.parse(head.list(CACHE_CONTROL)));
+    }
+
+    static String url(RequestHead head) {
+        return authority(head) + (head.hasPath() ? "" : "/") + text(head.bytes(), head.pathStart(), head.targetEnd());
+    }
+
+    static String authority(RequestHead head) {
+        return text(head.bytes(), head.authorityStart(), head.authorityEnd());
+    }
+
+    /** The host and target that the backend gets, where they may differ from those received. */
+    @SuppressWarnings("ReferenceEquality") // A rewritten target has an array of its own.
+    private static String rewrites(RequestHead head) {
+        if (head.requestTargetBytes() == head.bytes() && head.forwardedAuthorityStart() == head.authorityStart()) {
+            return "";
+        }
+        return text(head.bytes(), head.forwardedAuthorityStart(), head.forwardedAuthorityEnd())
+                + text(head.requestTargetBytes(), head.requestTargetStart(), head.requestTargetEnd()) + "\n";
+    }
+
+    /** Millrace replaces these headers unless they come from a trusted proxy or a header edit. */
+    private static boolean isForwarded(Request request, RequestHead head, int field) {
+        return request.trusted() || !head.received(field);
+    }
+
+    private static boolean isAny(HeaderName[] names, RequestHead head, int field) {
+        for (HeaderName name : names) {
+            if (name.matchesAlias(head, field)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String line(RequestHead head, int field) {
+        return name(head, field) + ":" + head.value(field) + "\n";
+    }
+
+    /** In lower case. */
+    static String name(RequestHead head, int field) {
+        return text(head.bytes(), head.nameStart(field), head.nameEnd(field)).toLowerCase(Locale.ROOT);
+    }
+
+    private static String text(byte[] bytes, int from, int to) {
+        return new String(bytes, from, to - from, ISO_8859_1);
+    }
+
+    /**
+     * Whether a response may be stored from this request, or served to it. Without "public", that takes a request without
+     * credentials; and with a cookie, it takes a lifetime from the backend, since the page may be a personal one.
+     */
+    boolean shares(Freshness response) {
+        return response.isPublic()
+                || identity == Identity.ANONYMOUS
+                || (identity == Identity.COOKIE && response.lifetime() > 0);
+    }
+
+    /** Whether its own directives accept a response of this age, and with this much of its lifetime left. */
+    boolean accepts(long ageNanos, long leftNanos) {
+        return !control.has("no-cache")
+                && (!control.has("max-age") || ageNanos < TimeUnit.SECONDS.toNanos(control.seconds("max-age")))
+                && (!control.has("min-fresh") || leftNanos >= TimeUnit.SECONDS.toNanos(control.seconds("min-fresh")));
+    }
+}

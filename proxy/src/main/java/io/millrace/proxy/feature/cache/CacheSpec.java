@@ -1,0 +1,66 @@
+package io.millrace.proxy.feature.cache;
+
+import java.util.List;
+import io.millrace.proxy.config.Values;
+import java.time.Duration;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.OffOr;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import java.util.Objects;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Section;
+
+/** The keys of the {@code cache} policy. */
+@NullMarked
+public final class CacheSpec extends PolicyType<Values, CacheConfig> {
+
+    private static final Key<Duration> DEFAULT_TTL = Key.optional(
+            "default-ttl",
+            Scalars.duration("0s", "365d"),
+            "such responses are not stored",
+            "Lifetime of responses that state none, for requests without cookies or credentials");
+
+    private static final Key<Duration> WHILE_REVALIDATE = Key.withDefault(
+            "stale-while-revalidate",
+            Scalars.duration("0s", "365d"),
+            "0s",
+            "How long an expired response is served while it is refreshed, unless it says otherwise");
+
+    private static final Key<Duration> IF_ERROR = Key.withDefault(
+            "stale-if-error",
+            Scalars.duration("0s", "365d"),
+            "1h",
+            "How long an expired response is served while the backend fails, unless it says otherwise");
+
+    private static final Key<Values> CACHE = Key.optional(
+            "cache",
+            new OffOr(new Section(List.of(DEFAULT_TTL, WHILE_REVALIDATE, IF_ERROR))),
+            "off; for a route, the listener's",
+            "Cache the pool's responses as their headers allow (http only)");
+
+    public CacheSpec() {
+        super(CACHE, Phase.FORWARDING, Merge.REPLACE);
+    }
+
+    @Override
+    public CacheConfig build(Values cache) {
+        return new CacheConfig(cache.of(DEFAULT_TTL), cache.of(WHILE_REVALIDATE), cache.of(IF_ERROR));
+    }
+
+    @Override
+    public void compile(CacheConfig config, PolicyContext context, PlanBuilder plan) {
+        String id = RouteIds.of(context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()));
+        RouteCache cache = new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope());
+        plan.intercept(cache);
+        plan.filterResponses(cache);
+    }
+
+    @Override
+    public List<String> habits() {
+        return List.of("listeners : proxycache : write cache: on");
+    }
+}

@@ -1,0 +1,60 @@
+package io.millrace.proxy.feature.cache;
+
+import io.millrace.proxy.traffic.policy.ByteRange;
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.DateText;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Method;
+import org.jspecify.annotations.NullMarked;
+import java.time.Instant;
+
+/** A client's conditions and range, applied to a stored response (RFC 9111 section 4.3.2, RFC 9110 section 13). */
+@NullMarked
+final class Conditions {
+
+    static final HeaderName IF_NONE_MATCH = HeaderName.of("If-None-Match");
+    static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("If-Modified-Since");
+    static final HeaderName RANGE = HeaderName.of("Range");
+
+    private static final HeaderName IF_RANGE = HeaderName.of("If-Range");
+
+    private Conditions() {}
+
+    static boolean notModified(RequestHead request, StoredResponse response) {
+        if (response.status >= 300) {
+            return false;
+        }
+        String tags = request.list(IF_NONE_MATCH);
+        if (!tags.isEmpty()) {
+            String own = response.etag == null ? "*" : opaque(response.etag);
+            return Directives.split(tags).stream().anyMatch(tag -> tag.equals("*") || opaque(tag).equals(own));
+        }
+        String since = request.list(IF_MODIFIED_SINCE);
+        if (since.isEmpty() || response.lastModified == null) {
+            return false;
+        }
+        Instant now = WallClock.source().instant();
+        Instant known = DateText.parse(since, now);
+        Instant modified = DateText.parse(response.lastModified, now);
+        return known != null && modified != null && !modified.isAfter(known);
+    }
+
+    private static String opaque(String tag) {
+        return tag.startsWith("W/") ? tag.substring(2) : tag;
+    }
+
+    /** The part to send; null for the whole response. */
+    static @Nullable ByteRange range(RequestHead request, StoredResponse response, long length) {
+        String range = request.list(RANGE);
+        if (range.isEmpty() || response.status != 200 || length < 0 || request.method() != Method.GET) {
+            return null;
+        }
+        String validator = request.list(IF_RANGE);
+        boolean current = validator.isEmpty()
+                || (validator.equals(response.etag) && !validator.startsWith("W/"))
+                || validator.equals(response.lastModified);
+        return current ? ByteRange.parse(range, length) : null;
+    }
+}

@@ -1,0 +1,94 @@
+package io.millrace.proxy.feature.cache;
+
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import io.millrace.proxy.traffic.wire.DateText;
+import org.jspecify.annotations.NullMarked;
+import java.time.Instant;
+
+import static io.millrace.proxy.feature.cache.Directives.ABSENT;
+
+/**
+ * What a response's headers say about its reuse by a shared cache (RFC 9111 section 4.2, RFC 5861). Times are seconds,
+ * and {@link Directives#ABSENT} where the response says nothing.
+ *
+ * @param shareable false if it must not be stored
+ * @param isPublic whether it says that it is the same for all users
+ * @param age its age on arrival
+ * @param whileRevalidate for how long it may be served stale while it is refreshed
+ * @param ifError for how long it may be served stale while the backend fails
+ */
+@NullMarked
+record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, long whileRevalidate, long ifError) {
+
+    /** The name of this cache in Cache-Status, Surrogate-Capability and Surrogate-Control. */
+    static final String CACHE_NAME = "millrace";
+
+    /** @param delaySeconds the time from the request to the response's head */
+    static Freshness of(HeaderLines headers, Instant now, long delaySeconds) {
+        Directives control = Directives.parse(headers.list("Cache-Control"));
+        List<String> surrogateItems = Directives.split(headers.list("Surrogate-Control"));
+        Directives targeted = surrogate(surrogateItems, CACHE_NAME);
+        Directives surrogate = targeted.byName().isEmpty() ? surrogate(surrogateItems, "") : targeted;
+        boolean shareable = !control.has("private")
+                && (!control.has("no-store") || targeted.has("max-age"))
+                && !surrogate.has("no-store")
+                && !headers.has("Set-Cookie")
+                && !headers.has("Set-Cookie2");
+
+        Instant sent = DateText.parse(headers.list("Date"), now);
+        long date = (sent == null ? now : sent).getEpochSecond();
+        long lifetime = surrogate.has("max-age") ? surrogate.seconds("max-age") : lifetime(control, headers, date, now);
+        long age = age(headers.value("Age"));
+        if (lifetime != ABSENT) {
+            age = Math.min(Directives.MAX_SECONDS, Math.max(now.getEpochSecond() - date, age + delaySeconds));
+        }
+        return new Freshness(
+                shareable,
+                control.has("public"),
+                lifetime,
+                age,
+                staleSeconds(control, "stale-while-revalidate"),
+                staleSeconds(control, "stale-if-error"));
+    }
+
+    /** The directives of Surrogate-Control for one target; the empty one stands for all caches. */
+    private static Directives surrogate(List<String> items, String target) {
+        return Directives.of(items.stream()
+                .map(item -> (item + ";").split(";", -1))
+                .filter(parts -> parts[1].strip().equalsIgnoreCase(target))
+                // What follows a plus is a time to keep the stale response.
+                .map(parts -> parts[0].split("\\+", -1)[0])
+                .toList());
+    }
+
+    private static long lifetime(Directives control, HeaderLines headers, long date, Instant now) {
+        if (control.has("no-cache")) {
+            return 0;
+        }
+        if (control.has("s-maxage") || control.has("max-age")) {
+            return control.seconds(control.has("s-maxage") ? "s-maxage" : "max-age");
+        }
+        String expires = headers.value("Expires");
+        if (expires == null) {
+            return ABSENT;
+        }
+        Instant end = DateText.parse(expires, now);
+        return end == null ? 0 : Math.max(0, Math.min(Directives.MAX_SECONDS, end.getEpochSecond() - date));
+    }
+
+    /** A response whose age is in doubt counts as very old. */
+    private static long age(@Nullable String header) {
+        long seconds = header == null ? 0 : Directives.number(header);
+        return seconds == ABSENT ? Directives.MAX_SECONDS : seconds;
+    }
+
+    /** s-maxage forbids stale responses too, but backends commonly pair it with a directive that permits them. */
+    private static long staleSeconds(Directives control, String name) {
+        boolean forbidden = control.has("no-cache")
+                || control.has("must-revalidate")
+                || control.has("proxy-revalidate")
+                || (control.has("s-maxage") && !control.has(name));
+        return forbidden ? 0 : control.seconds(name);
+    }
+}

@@ -1,0 +1,116 @@
+package io.millrace.proxy.feature.cache;
+
+import java.util.Objects;
+import java.util.Map;
+import java.util.EnumMap;
+import io.millrace.proxy.traffic.policy.ResponseFilter;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import java.util.List;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.Response;
+import io.millrace.proxy.traffic.wire.Method;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.traffic.policy.Interceptor;
+import io.millrace.proxy.traffic.http.Interception;
+import java.net.URI;
+import java.net.URISyntaxException;
+
+/** The cache of one route: it takes the requests that can be looked up, and invalidates after those that change something. */
+@NullMarked
+final class RouteCache implements Interceptor, ResponseFilter {
+
+    static final HeaderName CACHE_STATUS = HeaderName.of("Cache-Status");
+
+    /** For {@code only-if-cached} (RFC 9111 section 5.2.1.7). */
+    static final LocalResponse NOT_STORED =
+            LocalResponse.error(504, "not in the cache").failure("not_cached").build();
+
+    private static final HeaderName IF_MATCH = HeaderName.of("If-Match");
+    private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("If-Unmodified-Since");
+    private static final List<HeaderName> LOCATIONS = List.of(HeaderName.of("Location"), HeaderName.of("Content-Location"));
+
+    final String id;
+    final CacheConfig config;
+    final CacheStore store;
+
+    private final Map<CacheOutcome, PolicyCounter> counters = new EnumMap<>(CacheOutcome.class);
+
+    RouteCache(String id, CacheConfig config, CacheStore store, PolicyScope scope) {
+        this.id = id;
+        this.config = config;
+        this.store = store;
+        Stream.of(CacheOutcome.values()).forEach(outcome -> counters.put(outcome, scope.counter("cache", outcome.label())));
+    }
+
+    @Override
+    public boolean intercept(Request request, Pool pool) {
+        RequestHead head = request.head();
+        boolean bypass = !isLookup(head.method())
+                || head.hasBody()
+                || head.upgradeRequested()
+                || head.connectionAuth()
+                || head.find(IF_MATCH) >= 0
+                || head.find(IF_UNMODIFIED_SINCE) >= 0
+                || Directives.parse(head.list(CacheRequest.CACHE_CONTROL)).has("no-store");
+        if (bypass) {
+            count(request, CacheOutcome.BYPASS);
+        } else {
+            CacheLookup.begin(this, request, pool);
+        }
+        return !bypass;
+    }
+
+    private static boolean isLookup(Method method) {
+        return method == Method.GET || method == Method.HEAD;
+    }
+
+    void count(Request request, CacheOutcome outcome) {
+        request.record(Objects.requireNonNull(counters.get(outcome)));
+        store.counters.requests(outcome).increment();
+    }
+
+    /** Handles the backend's response to a request that has bypassed the cache. */
+    @Override
+    public void apply(Request request, Response response) {
+        if (response.isLocal() || Interception.has(request) || response.status() < 200) {
+            return;
+        }
+        RequestHead head = request.head();
+        response.addHeader(CACHE_STATUS, Freshness.CACHE_NAME + (isLookup(head.method()) ? "; fwd=bypass" : "; fwd=method"));
+        // RFC 9111 section 4.4
+        if (!head.method().safe() && response.status() < 400) {
+            String url = CacheRequest.url(head);
+            store.invalidate(url);
+            for (HeaderName name : LOCATIONS) {
+                String location = response.header(name);
+                String named = location == null ? null : sameHostUrl(url, location);
+                if (named != null) {
+                    store.invalidate(named);
+                }
+            }
+        }
+    }
+
+    /** The URL that a reference names, in the form of {@link CacheRequest#url}; null if it is invalid or on another host. */
+    static @Nullable String sameHostUrl(String base, String reference) {
+        String authority = base.substring(0, base.indexOf('/'));
+        int query = base.indexOf('?');
+        try {
+            URI resolved = new URI("http://" + (query < 0 ? base : base.substring(0, query))).resolve(new URI(reference));
+            if (!authority.equalsIgnoreCase(resolved.getRawAuthority())) {
+                return null;
+            }
+            String path = resolved.getRawPath().isEmpty() ? "/" : resolved.getRawPath();
+            return authority + path + (resolved.getRawQuery() == null ? "" : "?" + resolved.getRawQuery());
+        } catch (URISyntaxException invalid) {
+            return null;
+        }
+    }
+}

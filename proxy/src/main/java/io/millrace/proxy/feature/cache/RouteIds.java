@@ -1,0 +1,56 @@
+package io.millrace.proxy.feature.cache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.stream.Stream;
+import io.millrace.proxy.config.RouteConfig;
+import java.util.Set;
+import java.util.List;
+import io.millrace.proxy.config.Extensions;
+import java.util.HashSet;
+import io.millrace.proxy.config.Policies;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.ListenerConfig;
+import org.jspecify.annotations.NullMarked;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * The IDs under which routes store responses. An ID changes only with the route's match or its request header edits, so
+ * entries survive other reloads, and an upgrade. The pool and the rewritten URL are in each entry's scope.
+ */
+@NullMarked
+final class RouteIds {
+
+    private RouteIds() {}
+
+    /** Those of all routes with a cache. */
+    static Set<String> of(Config config) {
+        Set<String> ids = new HashSet<>();
+        CacheSpec type = Extensions.of(CacheSpec.class).get(0);
+        for (ListenerConfig listener : config.listeners()) {
+            for (RouteConfig route : listener.routes()) {
+                if (route.policies().mergedWith(listener.policies(), type) != null) {
+                    ids.add(of(listener.name(), listener.policies(), route));
+                }
+            }
+        }
+        return ids;
+    }
+
+    static String of(String listener, Policies ofListener, RouteConfig route) {
+        List<String> edits = Stream.concat(
+                        route.policies().inheritedFrom(ofListener).values().stream(), route.policies().all().stream())
+                .map(PolicyConfig::requestEdits)
+                .filter(text -> !text.isEmpty())
+                .toList();
+        byte[] text = (listener + "\n" + route.match() + "\n" + edits).getBytes(UTF_8);
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

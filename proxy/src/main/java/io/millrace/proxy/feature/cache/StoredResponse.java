@@ -1,0 +1,88 @@
+package io.millrace.proxy.feature.cache;
+
+import java.util.Set;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** A response that the cache can send. Its body may still be arriving. Threading: any thread. */
+@NullMarked
+final class StoredResponse {
+
+    /** The objects of one entry, with its place in the index. */
+    private static final int OBJECT_BYTES = 700;
+
+    /** Statuses that may be cached without a lifetime from the backend (RFC 9110 section 15.1). */
+    private static final Set<Integer> CACHEABLE_BY_DEFAULT = Set.of(200, 203, 204, 300, 301, 308, 404, 405, 410, 414, 501);
+
+    /** Statuses that judge one request, or answer its conditions. They would be wrong for the next client. */
+    private static final Set<Integer> ABOUT_THE_REQUEST =
+            Set.of(206, 304, 400, 401, 403, 406, 407, 408, 411, 412, 413, 415, 416, 417, 421, 429, 431);
+
+    final int status;
+    /** Lines of a head, without Age and Content-Length. */
+    final byte[] headers;
+
+    final @Nullable String etag;
+    final @Nullable String lastModified;
+    final Freshness freshness;
+    final Variant variant;
+    final StoredBody body;
+    final long receivedNanos;
+
+    /** Whether the last attempt to refresh it failed. */
+    volatile boolean failing;
+    /** When that was. */
+    volatile long failedNanos;
+
+    StoredResponse(
+            int status, HeaderLines headers, Freshness freshness, Variant variant, StoredBody body, long receivedNanos) {
+        this.status = status;
+        this.headers = headers.without(List.of("Age")).bytes();
+        this.etag = headers.value("ETag");
+        this.lastModified = headers.value("Last-Modified");
+        this.freshness = freshness;
+        this.variant = variant;
+        this.body = body;
+        this.receivedNanos = receivedNanos;
+    }
+
+    /** Whether a response may be stored, and could ever be used (RFC 9111 section 3). */
+    static boolean storable(int status, HeaderLines headers, Freshness freshness, CacheConfig config) {
+        boolean byDefault = CACHEABLE_BY_DEFAULT.contains(status);
+        if (!freshness.shareable()
+                || ABOUT_THE_REQUEST.contains(status)
+                || (!byDefault && Directives.parse(headers.list("Cache-Control")).has("must-understand"))
+                || headers.has("Trailer")) {
+            return false;
+        }
+        boolean permitted = freshness.lifetime() != Directives.ABSENT
+                || (byDefault && (config.defaultTtl() != null || freshness.isPublic()));
+        long usableNanos = config.lifetimeNanos(freshness)
+                + config.whileRevalidateNanos(freshness)
+                + config.ifErrorNanos(freshness);
+        return permitted && (usableNanos > 0 || headers.has("ETag") || headers.has("Last-Modified"));
+    }
+
+    long ageNanos(long nowNanos) {
+        return TimeUnit.SECONDS.toNanos(freshness.age()) + Math.max(0, nowNanos - receivedNanos);
+    }
+
+    /** What is left of its lifetime; 0 or less once it is stale. */
+    long leftNanos(CacheConfig config, long nowNanos) {
+        return config.lifetimeNanos(freshness) - ageNanos(nowNanos);
+    }
+
+    /** Whether it may take the place of an error. */
+    boolean coversError(CacheConfig config, long nowNanos) {
+        return status < 500 && leftNanos(config, nowNanos) + config.ifErrorNanos(freshness) > 0;
+    }
+
+    /** What it takes of the cache's size besides its body. Heap counts twice, because the collector needs room too. */
+    long indexBytes(String url) {
+        int validators = Objects.toString(etag, "").length() + Objects.toString(lastModified, "").length();
+        return 2L * (OBJECT_BYTES + url.length() + headers.length + validators + variant.heapBytes());
+    }
+}

@@ -1,0 +1,68 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.net.socket.TcpSocket;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.netty.buffer.ByteBuf;
+
+/** The client's side of an exchange that Millrace starts itself: its request has no body and asks for no upgrade. */
+@NullMarked
+abstract class BodilessStream implements DownstreamStream {
+
+    private final PrivateUpstreams privateUpstreams;
+
+    BodilessStream(Worker worker) {
+        privateUpstreams = new PrivateUpstreams(worker);
+        // Closed, so that a connection that has carried a login is never used again.
+        privateUpstreams.close();
+    }
+
+    @Override
+    public boolean prepareError(Failure failure) {
+        return false;
+    }
+
+    @Override
+    public void resumeRequest() {}
+
+    @Override
+    public boolean requestComplete() {
+        return true;
+    }
+
+    @Override
+    public boolean speaksGrpc() {
+        return false;
+    }
+
+    @Override
+    public Spoken spoken() {
+        return Spoken.HTTP_1_1;
+    }
+
+    @Override
+    public PrivateUpstreams privateUpstreams() {
+        return privateUpstreams;
+    }
+
+    @Override
+    public long arrivedNanos(long nowNanos) {
+        return nowNanos;
+    }
+
+    @Override
+    public long callNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void spliceAnswer(TcpSocket source, long bytes) {}
+
+    @Override
+    public void answerSwitched(
+            ResponseHead head, TcpSocket backend, boolean backendEnded, ByteBuf early, long idleNanos) {
+        throw new IllegalStateException("a subrequest asks for no upgrade");
+    }
+}

@@ -1,0 +1,256 @@
+package io.millrace.proxy.traffic.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.Progress;
+import io.millrace.proxy.config.PoolTimeouts;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.net.loop.Footprint;
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.millrace.proxy.traffic.policy.Request;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * A request without a body that an {@link Interceptor} has taken over. Its handler responds from its own data or from a
+ * {@link Fetch}; either response passes the route's response filters.
+ *
+ * <p>Threading: the worker of the client's connection. Any call that writes may end the request. After that only {@link
+ * #open} and {@link #worker} may be called.
+ */
+@NullMarked
+public final class Interception {
+
+    /** The interceptor's side of one request. */
+    public interface Handler {
+
+        /** The client has room for more of the body. */
+        void onWritable();
+
+        /** The time of {@link #await}, or of the whole request, is up. Returns whether it has begun a response. */
+        boolean onTimeout();
+
+        /** The request is over, however it ended. Called once. */
+        void onEnd();
+    }
+
+    private final HttpWorker http;
+    private final Exchange exchange;
+    private final DownstreamStream downstream;
+    private final Request request;
+    private final Responder responder;
+    private final Pool pool;
+    private final Handler handler;
+    private final RequestHead forwarded;
+
+    private @Nullable ResponseHead response;
+    private @Nullable Fetch fetch;
+    private byte @Nullable [] affinityCookie;
+    private boolean responding;
+    private boolean open = true;
+
+    Interception(
+            HttpWorker http,
+            Exchange exchange,
+            DownstreamStream downstream,
+            Request request,
+            Responder responder,
+            Pool pool,
+            Handler handler) {
+        this.http = http;
+        this.exchange = exchange;
+        this.downstream = downstream;
+        this.request = request;
+        this.responder = responder;
+        this.pool = pool;
+        this.handler = handler;
+        this.forwarded = copyOf(request.head());
+        exchange.backend().bond.removeCookie(pool, forwarded);
+        request.editCopy(forwarded);
+    }
+
+    /** Takes a request over. Call it only from {@link Interceptor#intercept}. */
+    public static Interception begin(Request request, Pool pool, Handler handler) {
+        return ((Exchange) request.owner()).intercept(pool, handler);
+    }
+
+    /** Whether a request has been taken over. */
+    public static boolean has(Request request) {
+        return request.owner() instanceof Exchange exchange && exchange.intercepted();
+    }
+
+    private RequestHead copyOf(RequestHead head) {
+        RequestHead copy = http.takeRequestHead(exchange.settings().rules());
+        copy.copyRequest(head);
+        return copy;
+    }
+
+    public boolean open() {
+        return open;
+    }
+
+    public Worker worker() {
+        return http.worker();
+    }
+
+    /** The request as the backend would get it: with the route's header edits, and without the affinity cookie. */
+    public RequestHead forwarded() {
+        return forwarded;
+    }
+
+    // ---- the backend
+
+    /** Makes a fetch of {@link #forwarded}, which the caller may edit before it starts it. */
+    public Fetch newFetch(Fetch.Listener listener) {
+        return new Fetch(http, copyOf(forwarded), listener);
+    }
+
+    /**
+     * Starts a fetch with the route's pool, timeouts and retries.
+     *
+     * @param own whether the client waits for it, and so gets its interim responses, affinity cookie and log fields
+     */
+    public void start(Fetch started, boolean own) {
+        if (own) {
+            fetch = started;
+        }
+        RequestHead unedited = copyOf(request.head());
+        started.start(own ? this : null, request.plan().forwarding(), pool, unedited, exchange);
+        http.giveBack(unedited);
+    }
+
+    /** Waits for a fetch. {@link Handler#onTimeout} follows after this time, unless the response has begun. */
+    public void await(long nanos) {
+        exchange.recorder().pool(pool);
+        exchange.arm(nanos);
+        http.worker().memory().noteGrowth(forwarded.heldBytes());
+    }
+
+    /** The client's own fetch has a final head, or has failed. */
+    void onFetched(ExchangeRecorder ofFetch, byte @Nullable [] cookie) {
+        exchange.recorder().adopt(ofFetch);
+        affinityCookie = cookie;
+    }
+
+    void passInterim(ResponseHead interim) {
+        if (!responding) {
+            downstream.answerInterim(interim);
+            downstream.flushAnswer();
+        }
+    }
+
+    /** Sends the head of the client's own fetch. The fetch's timeouts go on, so this request needs none. */
+    void relayHead(ResponseHead head, BodyFraming framing) {
+        exchange.arm(PoolTimeouts.NEVER.toNanos());
+        send(head, framing);
+    }
+
+    boolean throttled() {
+        return downstream.throttled();
+    }
+
+    // ---- the response
+
+    /** Parses a complete HTTP/1.1 head that is given in parts. The caller may edit it before {@link #sendHead}. */
+    public ResponseHead parseHead(byte[]... parts) {
+        ResponseHead head = http.takeResponseHead();
+        response = head;
+        for (byte[] part : parts) {
+            head.feed(part, 0, part.length);
+        }
+        if (head.advance() != Progress.COMPLETE) {
+            throw new IllegalStateException("invalid response head: " + head.refusal());
+        }
+        return head;
+    }
+
+    /** Sends the head of {@link #parseHead}. Returns whether the body is to follow; if not, the request is over. */
+    public boolean sendHead() {
+        ResponseHead head = requireNonNull(response);
+        response = null;
+        BodyFraming framing = head.framing(responder.toHead());
+        exchange.onInterceptorResponding();
+        send(head, framing == BodyFraming.UNTIL_CLOSE ? BodyFraming.CHUNKED : framing);
+        http.giveBack(head);
+        if (open && framing == BodyFraming.NONE) {
+            complete();
+        }
+        return open;
+    }
+
+    private void send(ResponseHead head, BodyFraming framing) {
+        long nowNanos = http.worker().nowNanos();
+        responding = true;
+        exchange.course().answered(head.status(), nowNanos, nowNanos);
+        if (!responder.sendHead(head, framing, affinityCookie) && open) {
+            complete();
+        }
+    }
+
+    /** Sends the next {@code bytes} of the body in {@code source}, which remains the caller's. */
+    public void data(ByteBuf source, int bytes) {
+        exchange.moved();
+        responder.data(source, bytes);
+    }
+
+    /** Whether the client has no room for more. If so, {@link Handler#onWritable} follows. */
+    public boolean full() {
+        return responder.full();
+    }
+
+    /** No more of the body is available for now. */
+    public void flush() {
+        responder.flush();
+    }
+
+    /** The body is complete. The connection's next request may begin in this call. */
+    public void complete() {
+        complete(null, 0);
+    }
+
+    void complete(byte @Nullable [] trailers, int trailersLength) {
+        exchange.complete(false, trailers, trailersLength);
+    }
+
+    /** Sends a response of Millrace's own. */
+    public void respond(LocalResponse local) {
+        exchange.respond(local, http.worker().nowNanos());
+    }
+
+    /** Sends an error if the client can still get one, and cuts the response off otherwise. */
+    public void fail(Failure failure) {
+        exchange.fail(failure);
+    }
+
+    // ---- for the exchange
+
+    boolean responding() {
+        return responding;
+    }
+
+    void onWritable() {
+        handler.onWritable();
+    }
+
+    boolean onTimeout() {
+        return !responding && handler.onTimeout();
+    }
+
+    void addTo(Footprint footprint) {
+        footprint.add(forwarded.heldBytes());
+        if (fetch != null) {
+            fetch.addTo(footprint);
+        }
+    }
+
+    void close() {
+        open = false;
+        handler.onEnd();
+        http.giveBack(forwarded);
+    }
+}
