@@ -33,6 +33,8 @@
     <netty.version>4.2.21.Final</netty.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <zstd-jni.version>1.6.0-1</zstd-jni.version>
+    <brotli4j.version>1.24.0</brotli4j.version>
     <jna.version>5.18.1</jna.version>
     <!-- Earlier 5.5 releases starve senders for ever after changes of membership. -->
     <jgroups.version>5.5.7.Final</jgroups.version>
@@ -214,6 +216,26 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>brotli4j</artifactId>
+        <version>${brotli4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>native-linux-x86_64</artifactId>
+        <version>${brotli4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>native-linux-aarch64</artifactId>
+        <version>${brotli4j.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

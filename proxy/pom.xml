@@ -149,6 +149,24 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.aayushatharva.brotli4j</groupId>
+      <artifactId>brotli4j</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.aayushatharva.brotli4j</groupId>
+      <artifactId>native-linux-x86_64</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.aayushatharva.brotli4j</groupId>
+      <artifactId>native-linux-aarch64</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- Makes the system calls for large pipes and priorities on Java 17. The last one, so that Java opens it only then. -->
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
@@ -383,6 +401,34 @@
                 <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   <pattern>^com/sun/jna/</pattern>
                   <replacement>jna-</replacement>
+                </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+              </fileMappers>
+              <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Zstandard and Brotli go to a directory named after Java's os.name and os.arch. -->
+            <id>encoders-beside-the-jar</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>zstd-jni,native-linux-x86_64,native-linux-aarch64</includeArtifactIds>
+              <includes>linux/amd64/*.so,linux/aarch64/*.so,lib/linux-*/*.so</includes>
+              <fileMappers>
+                <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  <pattern>^linux/(\w+)/.*</pattern>
+                  <replacement>linux-$1/libzstd-jni.so</replacement>
+                </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  <pattern>^lib/linux-x86_64/</pattern>
+                  <replacement>linux-amd64/</replacement>
+                </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  <pattern>^lib/</pattern>
+                  <replacement>./</replacement>
                 </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
               </fileMappers>
               <outputDirectory>${project.build.directory}/lib/native</outputDirectory>

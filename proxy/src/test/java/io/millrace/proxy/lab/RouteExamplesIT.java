@@ -127,10 +127,10 @@ final class RouteExamplesIT {
                 .containsIgnoringCase("strict-transport-security: max-age=31536000")
                 .doesNotContainIgnoringCase("server: nginx");
         assertThat(curl("web", "-i", "--compressed", site + "/plain"))
-                .containsIgnoringCase("content-encoding: gzip")
+                .containsIgnoringCase("content-encoding: zstd")
                 .endsWith(TEXT);
         assertThat(curl("web", "-i", "--compressed", site + "/assets/style.css"))
-                .containsIgnoringCase("content-encoding: gzip")
+                .containsIgnoringCase("content-encoding: zstd")
                 .containsIgnoringCase("cache-control: public")
                 .endsWith(Files.readString(EXAMPLES.resolve("site/assets/style.css")));
         assertThat(curl("web", "-i", site + "/assets/missing.css"))

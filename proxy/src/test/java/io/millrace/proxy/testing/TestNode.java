@@ -53,6 +53,11 @@ public final class TestNode implements AutoCloseable {
         return start(1, config(1, ", zone: " + zone, text));
     }
 
+    /** Starts one worker with this {@code node.memory-budget}. */
+    public static TestNode startWithBudget(String budget, String text) throws Exception {
+        return start(1, config(1, ", memory-budget: " + budget, text));
+    }
+
     private static TestNode start(int workers, Config config) throws Exception {
         Set<Long> before = threadIds();
         Node node = Node.start(config);

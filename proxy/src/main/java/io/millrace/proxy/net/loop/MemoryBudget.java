@@ -66,9 +66,13 @@ public final class MemoryBudget {
         return shed.computeIfAbsent(kind, absent -> new LongAdder());
     }
 
+    long evenShareBytes() {
+        return limitBytes / Math.max(1, workers.size());
+    }
+
     /** How much a worker may grow before it reports. All workers together hide at most 1/32 of the budget. */
     long stepBytes() {
-        long share = limitBytes / 32 / Math.max(1, workers.size());
+        long share = evenShareBytes() / 32;
         return Math.max(SMALLEST_STEP_BYTES, Math.min(LARGEST_STEP_BYTES, share));
     }
 

@@ -75,6 +75,11 @@ public final class WorkerMemory {
         others.remove(holder);
     }
 
+    /** The budget divided by the number of workers, for parts that limit themselves. */
+    public long evenShareBytes() {
+        return budget.evenShareBytes();
+    }
+
     /** Notes a read from a socket. Its bytes may end up in a buffer that has twice their size. */
     public void noteRead(int bytes) {
         noteGrowth(READ_BYTES + 2L * bytes);

@@ -1,8 +1,10 @@
 package io.millrace.proxy.feature.policy.compression;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.traffic.policy.AcceptedEncodings;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
@@ -11,11 +13,12 @@ import io.millrace.proxy.traffic.policy.ResponseFilter;
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.util.List;
-import java.util.Locale;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Decides which responses are compressed with gzip, and edits their headers. */
+/** Decides which responses are compressed and with which coding, and edits their headers. */
 @NullMarked
 final class Compression implements ResponseFilter {
 
@@ -35,14 +38,23 @@ final class Compression implements ResponseFilter {
             .map(HeaderName::of)
             .toList();
 
-    private static final List<ContentCoding> OFFERED = List.of(ContentCoding.GZIP);
+    /** Clients expect events uncompressed, and gRPC has its own compression. */
+    private static final List<String> EXCLUDED_TYPES = List.of("text/event-stream", "application/grpc*");
+
+    private static final byte[] VARY_VALUE = ACCEPT_ENCODING.toString().getBytes(US_ASCII);
 
     private final CompressionConfig config;
-    private final PolicyCounter compressed;
+    private final List<ContentCoding> offered;
+    private final Map<ContentCoding, PolicyCounter> counters = new EnumMap<>(ContentCoding.class);
 
-    Compression(CompressionConfig config, PolicyScope scope) {
+    /** What remains when the worker has no room for an encoder of the other codings. */
+    private final List<ContentCoding> fallback;
+
+    Compression(CompressionConfig config, List<ContentCoding> offered, PolicyScope scope) {
         this.config = config;
-        this.compressed = scope.counter("compression", "gzip");
+        this.offered = offered;
+        this.fallback = offered.contains(ContentCoding.GZIP) ? List.of(ContentCoding.GZIP) : List.of();
+        offered.forEach(coding -> counters.put(coding, scope.counter("compression", coding.token())));
     }
 
     @Override
@@ -53,9 +65,21 @@ final class Compression implements ResponseFilter {
         addVary(response);
         if (response.status() == 304) {
             repeatWeakEtag(request, response);
-        } else if (response.hasBody() && isWhole(request, response) && wantsGzip(request.head())) {
-            compress(request.worker(), response);
-            request.record(compressed);
+        } else if (response.hasBody() && isWhole(request, response) && !forbidsTransform(request.head())) {
+            negotiate(request, response);
+        }
+    }
+
+    private void negotiate(Request request, Response response) {
+        WorkerEncoders encoders = WorkerEncoders.of(request.worker());
+        ContentCoding coding = AcceptedEncodings.best(request.head(), offered);
+        if (coding != null && !encoders.hasRoomFor(coding)) {
+            coding = AcceptedEncodings.best(request.head(), fallback);
+        }
+        if (coding != null) {
+            editHeaders(response, coding);
+            response.transform(encoders.open(coding, config.level(), response.contentLength()));
+            request.record(requireNonNull(counters.get(coding)));
         }
     }
 
@@ -68,49 +92,28 @@ final class Compression implements ResponseFilter {
                 || forbidsTransform(response.head())) {
             return false;
         }
-        String contentType = response.header(CONTENT_TYPE);
-        return contentType == null ? response.status() == 304 : isListed(contentType);
-    }
-
-    private boolean isListed(String contentType) {
-        int semicolon = contentType.indexOf(';');
-        String type = (semicolon < 0 ? contentType : contentType.substring(0, semicolon))
-                .strip()
-                .toLowerCase(Locale.ROOT);
-        if (type.equals("text/event-stream") || type.startsWith("application/grpc")) {
-            return false;
+        int type = response.find(CONTENT_TYPE);
+        if (type < 0) {
+            return response.status() == 304;
         }
-        return config.types().stream().anyMatch(pattern -> matches(pattern, type));
-    }
-
-    private static boolean matches(String pattern, String type) {
-        int star = pattern.indexOf('*');
-        if (star < 0) {
-            return pattern.equals(type);
-        }
-        return star == 0 || (type.regionMatches(0, pattern, 0, star) && type.endsWith(pattern.substring(star + 1)));
+        return HeaderTokens.matchesType(response.head(), type, config.types())
+                && !HeaderTokens.matchesType(response.head(), type, EXCLUDED_TYPES);
     }
 
     private static boolean isWhole(Request request, Response response) {
         return response.status() != 206 && response.find(CONTENT_RANGE) < 0 && request.find(RANGE) < 0;
     }
 
-    private static boolean wantsGzip(Head request) {
-        return AcceptedEncodings.best(request, OFFERED) != null && !forbidsTransform(request);
-    }
-
     private static boolean forbidsTransform(Head head) {
-        return hasToken(head.list(CACHE_CONTROL), "no-transform");
-    }
-
-    private static boolean hasToken(String list, String token) {
-        return !list.isEmpty()
-                && Stream.of(list.split(",", -1)).anyMatch(each -> each.strip().equalsIgnoreCase(token));
+        return HeaderTokens.contains(head, CACHE_CONTROL, "no-transform");
     }
 
     private static void addVary(Response response) {
-        String vary = response.head().list(VARY);
-        if (!hasToken(vary, "*") && !hasToken(vary, ACCEPT_ENCODING.toString())) {
+        Head head = response.head();
+        if (head.find(VARY) < 0) {
+            head.add(VARY, VARY_VALUE, 0, VARY_VALUE.length);
+        } else if (!HeaderTokens.contains(head, VARY, "*") && !HeaderTokens.contains(head, VARY, "accept-encoding")) {
+            String vary = head.list(VARY);
             response.setHeader(VARY, (vary.isEmpty() ? "" : vary + ", ") + ACCEPT_ENCODING);
         }
     }
@@ -123,14 +126,12 @@ final class Compression implements ResponseFilter {
         }
     }
 
-    private void compress(Worker worker, Response response) {
+    private static void editHeaders(Response response, ContentCoding coding) {
         String etag = response.header(ETAG);
         if (etag != null && !etag.startsWith("W/")) {
             response.setHeader(ETAG, "W/" + etag);
         }
         INVALIDATED.forEach(response::removeHeader);
-        response.addHeader(CONTENT_ENCODING, "gzip");
-        SharedDeflater deflater = worker.shared(SharedDeflater.class, unused -> new SharedDeflater());
-        response.transform(new GzipStream(deflater, worker.allocator(), config.level()));
+        response.addHeader(CONTENT_ENCODING, coding.token());
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.policy.compression;
 
+import java.util.stream.Collectors;
+import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.config.PolicyConfig;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -7,14 +9,16 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The {@code compression} policy.
  *
+ * @param encodings in order of preference
  * @param types media types in lower case, each with at most one {@code *}; empty if compression is off
  */
 @NullMarked
-record CompressionConfig(List<String> types, int minBytes, int level) implements PolicyConfig {
+record CompressionConfig(List<ContentCoding> encodings, List<String> types, int minBytes, int level) implements PolicyConfig {
 
-    static final CompressionConfig OFF = new CompressionConfig(List.of(), 0, 0);
+    static final CompressionConfig OFF = new CompressionConfig(List.of(), List.of(), 0, 0);
 
     CompressionConfig {
+        encodings = List.copyOf(encodings);
         types = List.copyOf(types);
     }
 
@@ -24,8 +28,11 @@ record CompressionConfig(List<String> types, int minBytes, int level) implements
 
     @Override
     public String describe() {
-        return enabled()
-                ? "compression: gzip level " + level + " from " + minBytes + " bytes for " + String.join(", ", types)
-                : "compression: off";
+        if (!enabled()) {
+            return "compression: off";
+        }
+        String names = encodings.stream().map(ContentCoding::token).collect(Collectors.joining(", "));
+        return "compression: " + names + " at level " + level + " from " + minBytes + " bytes for "
+                + String.join(", ", types);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.policy.compression;
 
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.ListType;
 import io.millrace.proxy.config.Located;
@@ -45,19 +47,27 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
             ListType.of("media types", MEDIA_TYPE, 1, 64),
             "text, JSON, XML, JavaScript, WebAssembly and SVG",
             "Media types to compress");
+    private static final Key<List<Located<ContentCoding>>> ENCODINGS = Key.optional(
+            "encodings",
+            ListType.of("encodings (zstd, br, gzip)", Scalars.oneOf(ContentCoding.class, ContentCoding::token), 1, 3),
+            "zstd, br, gzip",
+            "Encodings to offer. Of those that a client accepts equally, the first is used");
     private static final Key<Integer> MIN_SIZE = Key.withDefault(
             "min-size",
             Scalars.size("0B", "1GiB"),
             "256B",
             "Responses with a smaller Content-Length are not compressed");
-    private static final Key<Integer> LEVEL =
-            Key.withDefault("level", Scalars.whole(1, 9), "4", "gzip level: 1 is the fastest, 9 the smallest");
+    private static final Key<Integer> LEVEL = Key.withDefault(
+            "level",
+            Scalars.whole(1, 9),
+            "4",
+            "gzip level: 1 is the fastest, 9 the smallest. Zstandard and Brotli use a comparable level");
 
     private static final Key<Optional<Values>> COMPRESSION = Key.optional(
             "compression",
-            new KeepingOff(new OffOr(new Section(List.of(TYPES, MIN_SIZE, LEVEL)))),
+            new KeepingOff(new OffOr(new Section(List.of(ENCODINGS, TYPES, MIN_SIZE, LEVEL)))),
             "off; for a route, the listener's",
-            "Compress responses with gzip");
+            "Compress responses with Zstandard, Brotli or gzip");
 
     public CompressionSpec() {
         super(COMPRESSION, Phase.RESPONSE, Merge.REPLACE);
@@ -66,8 +76,15 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
     @Override
     public CompressionConfig build(Optional<Values> compression) {
         return compression
-                .map(values -> new CompressionConfig(types(values), values.of(MIN_SIZE), values.of(LEVEL)))
+                .map(values ->
+                        new CompressionConfig(encodings(values), types(values), values.of(MIN_SIZE), values.of(LEVEL)))
                 .orElse(CompressionConfig.OFF);
+    }
+
+    private static List<ContentCoding> encodings(Values compression) {
+        return compression.says(ENCODINGS)
+                ? compression.items(ENCODINGS).stream().map(Located::value).distinct().toList()
+                : List.of(ContentCoding.ZSTD, ContentCoding.BROTLI, ContentCoding.GZIP);
     }
 
     private static List<String> types(Values compression) {
@@ -103,7 +120,7 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
     @Override
     public void compile(CompressionConfig config, PolicyContext context, PlanBuilder plan) {
         if (config.enabled()) {
-            plan.filterResponses(new Compression(config, context.scope()));
+            plan.filterResponses(new Compression(config, EncoderLibraries.usable(config.encodings()), context.scope()));
         }
     }
 

@@ -3,6 +3,11 @@ package io.millrace.proxy.feature.policy.compression;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import java.util.Arrays;
+import io.millrace.proxy.testing.Await;
+import org.junit.jupiter.params.provider.EnumSource;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Http2Client;
@@ -10,11 +15,9 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Random;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,9 @@ final class CompressionIT {
     private static final String TEXT = "Millrace compresses this sentence. ".repeat(100);
     private static final String HTML = "Content-Type: text/html; charset=utf-8\r\n";
     private static final String GZIP = "Accept-Encoding: gzip\r\n";
+    private static final String UNFINISHED =
+            "HTTP/1.1 200 OK\r\n" + HTML + "Transfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\n";
+    private static final int GZIP_HEADER_BYTES = 10;
 
     private static RecordingBackend backend;
     private static TestNode node;
@@ -47,6 +53,7 @@ final class CompressionIT {
                     routes:
                       - { match: { path: /off }, pool: app, compression: off }
                       - { match: { path: /all }, pool: app, compression: { types: [ "*/*" ], min-size: 0B, level: 1 } }
+                      - { match: { path: /narrow }, pool: app, compression: { encodings: [ gzip, br ] } }
                       - { pool: app }
                 pools: [ { name: app, endpoints: [ "%s" ] } ]
                 """.formatted(backend.address()));
@@ -64,23 +71,79 @@ final class CompressionIT {
     }
 
     private static String decoded(byte[] body) throws IOException {
-        try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(body))) {
-            return new String(in.readAllBytes(), ISO_8859_1);
-        }
+        return new String(Decoders.all(ContentCoding.GZIP, body), ISO_8859_1);
     }
 
-    @Test
-    void compressesAndEditsTheHeaders() throws IOException {
-        WireResponse response =
-                get("/", GZIP, Answers.ok(TEXT, HTML + "ETag: \"1\"\r\nVary: Origin\r\nAccept-Ranges: bytes\r\n"));
-        assertThat(decoded(response.body())).isEqualTo(TEXT);
+    private static String accepting(ContentCoding coding) {
+        return "Accept-Encoding: " + coding.token() + "\r\n";
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void compressesAndEditsTheHeaders(ContentCoding coding) throws IOException {
+        WireResponse response = get(
+                "/",
+                accepting(coding),
+                Answers.ok(TEXT, HTML + "ETag: \"1\"\r\nVary: Origin\r\nAccept-Ranges: bytes\r\n"));
+        assertThat(Decoders.all(coding, response.body())).asString(ISO_8859_1).isEqualTo(TEXT);
         assertThat(response.body()).hasSizeLessThan(200);
-        assertThat(response.fields().one("Content-Encoding")).isEqualTo("gzip");
+        assertThat(response.fields().one("Content-Encoding")).isEqualTo(coding.token());
         assertThat(response.fields().one("ETag")).isEqualTo("W/\"1\"");
         assertThat(response.fields().one("Vary")).isEqualTo("Origin, Accept-Encoding");
         assertThat(response.fields().has("Accept-Ranges")).isFalse();
-        assertThat(node.meter("millrace.policy.actions", "policy", "compression"))
+        assertThat(node.meter("millrace.policy.actions", "policy", "compression", "outcome", coding.token()))
                 .isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /       | gzip, deflate, br, zstd | zstd
+            /       | gzip, deflate, br       | br
+            /       | zstd;q=0.5, gzip        | gzip
+            /       | *                       | zstd
+            /narrow | gzip, deflate, br, zstd | gzip
+            /narrow | zstd, br                | br
+            """)
+    void theClientsWeightsComeBeforeTheConfiguredOrder(String path, String accepted, String chosen) throws IOException {
+        WireResponse response = get(path, "Accept-Encoding: " + accepted + "\r\n", Answers.ok(TEXT, HTML));
+        assertThat(response.fields().one("Content-Encoding")).isEqualTo(chosen);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            *                        | *
+            Origin , ACCEPT-encoding | Origin , ACCEPT-encoding
+            Accept-Encodings         | Accept-Encodings, Accept-Encoding
+            """)
+    void addsToVaryOnlyWhatIsMissing(String before, String after) throws IOException {
+        WireResponse response = get("/", GZIP, Answers.ok(TEXT, HTML + "Vary: " + before + "\r\n"));
+        assertThat(response.fields().one("Vary")).isEqualTo(after);
+    }
+
+    @Test
+    @Tag("lab")
+    void usesGzipWhileOpenStreamsFillTheEncodersPartOfTheBudget() throws Exception {
+        String browser = "GET / HTTP/1.1\r\nHost: a\r\nAccept-Encoding: gzip, br, zstd\r\n\r\n";
+        try (TestNode small = TestNode.startWithBudget("8MiB", """
+                listeners:
+                  - { name: web, bind: "127.0.0.1:0", protocol: http, http2: { enabled: on }, compression: on, pool: app }
+                pools: [ { name: app, endpoints: [ "%s" ] } ]
+                """.formatted(backend.address()))) {
+            try (Http2Client slow = Http2Client.connect(small.web())) {
+                next = UNFINISHED;
+                slow.headers(1, true, Http2Client.request("GET", "/", "accept-encoding", "zstd"));
+                slow.next(Http2Client.DATA);
+                Await.until(
+                        "the encoder is counted",
+                        () -> small.meter("millrace.memory.budget.used.bytes") >= ZstdStream.ENCODER_BYTES);
+
+                next = Answers.ok(TEXT, HTML);
+                assertThat(decoded(small.exchange(browser).body())).isEqualTo(TEXT);
+                assertThat(small.exchange(browser.replace("gzip, ", "")).text()).isEqualTo(TEXT);
+            }
+            Await.until("the stream has ended", () -> small.meter("millrace.connections.open") == 0);
+            assertThat(small.exchange(browser).fields().one("Content-Encoding")).isEqualTo("zstd");
+        }
     }
 
     @Test
@@ -88,7 +151,7 @@ final class CompressionIT {
         next = Answers.ok(TEXT, "Content-Type: application/problem+json\r\n");
         try (Http2Client client = Http2Client.connect(node.web())) {
             client.headers(
-                    1, true, Http2Client.request("GET", "/", "accept-encoding", "br", "accept-encoding", "gzip"));
+                    1, true, Http2Client.request("GET", "/", "accept-encoding", "deflate", "accept-encoding", "gzip"));
             Http2Client.Answer response = client.answer(1);
             assertThat(response.fields())
                     .containsEntry("content-encoding", "gzip")
@@ -99,13 +162,14 @@ final class CompressionIT {
                 .isEqualTo(TEXT);
     }
 
-    @Test
-    void compressesABodyThatWouldBeSpliced() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void compressesABodyThatWouldBeSpliced(ContentCoding coding) throws IOException {
         byte[] noise = new byte[3 << 20];
         new Random(23).nextBytes(noise);
         String body = new String(noise, ISO_8859_1);
-        WireResponse response = get("/all", GZIP, Answers.ok(body, "Content-Type: image/png\r\n"));
-        assertThat(decoded(response.body()).equals(body)).isTrue();
+        WireResponse response = get("/all", accepting(coding), Answers.ok(body, "Content-Type: image/png\r\n"));
+        assertThat(Arrays.equals(Decoders.all(coding, response.body()), noise)).isTrue();
     }
 
     @ParameterizedTest
@@ -118,6 +182,8 @@ final class CompressionIT {
             /    | GZIP | Content-Type: text/html~Content-Encoding: br                         | false
             /    | GZIP | Content-Type: image/png                                              | false
             /    | GZIP | X-No-Type: 1                                                         | false
+            /    | GZIP | Content-Type: application/json-seq                                   | false
+            /narrow | Accept-Encoding: zstd | Content-Type: text/html                          | true
             /off | GZIP | Content-Type: text/html                                              | false
             /all | GZIP | Content-Type: Text/Event-Stream; charset=utf-8                       | false
             /all | GZIP | Content-Type: application/grpc+proto                                 | false
@@ -149,18 +215,19 @@ final class CompressionIT {
         }
     }
 
-    @Test
-    void passesOnWhatAnUnfinishedResponseHasSent() throws IOException {
-        next = "HTTP/1.1 200 OK\r\n" + HTML + "Transfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\n";
+    @ParameterizedTest
+    @EnumSource
+    void passesOnWhatAnUnfinishedResponseHasSent(ContentCoding coding) throws IOException {
+        next = UNFINISHED;
         try (Http2Client client = Http2Client.connect(node.web())) {
-            client.headers(1, true, Http2Client.request("GET", "/", "accept-encoding", "gzip"));
+            client.headers(1, true, Http2Client.request("GET", "/", "accept-encoding", coding.token()));
             ByteArrayOutputStream received = new ByteArrayOutputStream();
-            while (received.size() <= 10) {
+            while (received.size() <= (coding == ContentCoding.GZIP ? GZIP_HEADER_BYTES : 0)) {
                 received.writeBytes(client.next(Http2Client.DATA).payload());
             }
-            try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(received.toByteArray()))) {
-                assertThat(in.readNBytes(5)).asString(ISO_8859_1).isEqualTo("first");
-            }
+            assertThat(Decoders.first(5, coding, received.toByteArray()))
+                    .asString(ISO_8859_1)
+                    .isEqualTo("first");
         }
     }
 }

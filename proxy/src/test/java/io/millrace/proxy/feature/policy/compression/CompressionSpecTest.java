@@ -16,6 +16,8 @@ final class CompressionSpecTest {
     @CsvSource(delimiter = '|', textBlock = """
             pool: a, compression: { types: [ json ] }            | json      | a media type
             pool: a, compression: { level: 10 }                  | 10        | 1..9
+            pool: a, compression: { encodings: [ gzip, lz4 ] }   | lz4       | zstd
+            pool: a, compression: { encodings: [] }              | []        | zstd, br, gzip
             pool: a, compression: brotli                         | brotli    | off
             """)
     void reportsLineAndColumn(String route, String culprit, String message) {
