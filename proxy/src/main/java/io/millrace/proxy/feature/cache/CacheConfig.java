@@ -14,8 +14,10 @@ import static io.millrace.proxy.feature.cache.Directives.ABSENT;
  * @param defaultTtl null if responses without a lifetime are not cached
  */
 @NullMarked
-record CacheConfig(@Nullable Duration defaultTtl, Duration staleWhileRevalidate, Duration staleIfError)
+record CacheConfig(boolean isOff, @Nullable Duration defaultTtl, Duration staleWhileRevalidate, Duration staleIfError)
         implements PolicyConfig {
+
+    static final CacheConfig OFF = new CacheConfig(true, null, Duration.ZERO, Duration.ZERO);
 
     long lifetimeNanos(Freshness response) {
         return nanos(response.lifetime(), defaultTtl == null ? Duration.ZERO : defaultTtl);
@@ -35,6 +37,9 @@ record CacheConfig(@Nullable Duration defaultTtl, Duration staleWhileRevalidate,
 
     @Override
     public String describe() {
+        if (isOff) {
+            return "cache: off";
+        }
         return "cache: default-ttl " + (defaultTtl == null ? "none" : text(defaultTtl)) + ", stale-while-revalidate "
                 + text(staleWhileRevalidate) + ", stale-if-error " + text(staleIfError);
     }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
+import java.util.Optional;
+import io.millrace.proxy.config.KeepingOff;
 import java.util.List;
 import io.millrace.proxy.config.Values;
 import java.time.Duration;
@@ -16,7 +18,7 @@ import io.millrace.proxy.config.Section;
 
 /** The keys of the {@code cache} policy. */
 @NullMarked
-public final class CacheSpec extends PolicyType<Values, CacheConfig> {
+public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
 
     private static final Key<Duration> DEFAULT_TTL = Key.optional(
             "default-ttl",
@@ -36,9 +38,9 @@ public final class CacheSpec extends PolicyType<Values, CacheConfig> {
             "1h",
             "How long an expired response is served while the backend fails, unless it says otherwise");
 
-    private static final Key<Values> CACHE = Key.optional(
+    private static final Key<Optional<Values>> CACHE = Key.optional(
             "cache",
-            new OffOr(new Section(List.of(DEFAULT_TTL, WHILE_REVALIDATE, IF_ERROR))),
+            new KeepingOff(new OffOr(new Section(List.of(DEFAULT_TTL, WHILE_REVALIDATE, IF_ERROR)))),
             "off; for a route, the listener's",
             "Cache the pool's responses as their headers allow (http only)");
 
@@ -47,8 +49,9 @@ public final class CacheSpec extends PolicyType<Values, CacheConfig> {
     }
 
     @Override
-    public CacheConfig build(Values cache) {
-        return new CacheConfig(cache.of(DEFAULT_TTL), cache.of(WHILE_REVALIDATE), cache.of(IF_ERROR));
+    public CacheConfig build(Optional<Values> cache) {
+        return cache.map(on -> new CacheConfig(false, on.of(DEFAULT_TTL), on.of(WHILE_REVALIDATE), on.of(IF_ERROR)))
+                .orElse(CacheConfig.OFF);
     }
 
     @Override

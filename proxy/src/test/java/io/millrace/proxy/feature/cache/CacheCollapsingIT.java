@@ -1,0 +1,191 @@
+package io.millrace.proxy.feature.cache;
+
+import static io.millrace.proxy.feature.cache.CachedSite.chunk;
+import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
+import static io.millrace.proxy.feature.cache.CachedSite.status;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Answers;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+import io.millrace.proxy.testing.WireResponse;
+import java.util.List;
+import io.millrace.proxy.testing.RawClient;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.millrace.proxy.feature.cache.CachedSite.Held;
+import java.io.ByteArrayOutputStream;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** Concurrent misses, and bodies that arrive while clients read them. */
+final class CacheCollapsingIT {
+
+    private static final String CHUNKED = "HTTP/1.1 200 OK\r\n" + FRESH + "Transfer-Encoding: chunked\r\n\r\n";
+
+    private final List<RawClient> clients = new ArrayList<>();
+    private CachedSite site;
+
+    @BeforeEach
+    void start() throws Exception {
+        site = new CachedSite(2, CachedSite.config("cache: { size: 1MiB }", "pool: app, cache: on"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (RawClient client : clients) {
+            client.close();
+        }
+        site.close();
+    }
+
+    /** Begins a request and others behind it, and returns the one that reaches the backend. */
+    private Held begin(int followers) throws Exception {
+        clients.add(site.begin("/"));
+        Held first = site.nextHeld();
+        for (int i = 0; i < followers; i++) {
+            clients.add(site.begin("/"));
+        }
+        return first;
+    }
+
+    @Test
+    void followersStreamFromOneRequestEvenAfterItsClientHasLeft() throws Exception {
+        Held first = begin(6);
+        first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + "Content-Length: 10\r\n\r\n01234");
+        clients.add(site.begin("/"));
+        for (RawClient client : clients) {
+            assertThat(client.reader().responseHead().status()).isEqualTo(200);
+            assertThat(client.readExactly(5)).asString().isEqualTo("01234");
+        }
+        clients.remove(0).reset();
+        first.connection().send("56789");
+        for (RawClient client : clients) {
+            assertThat(client.readExactly(5)).asString().isEqualTo("56789");
+        }
+        assertThat(site.get("/").text()).isEqualTo("0123456789");
+        assertThat(site.requests).hasSize(1);
+    }
+
+    @Test
+    void aPrivateResponseReleasesTheFollowersAndNobodyQueuesAgain() throws Exception {
+        Held first = begin(3);
+        first.connection().send(Answers.ok("mine", "Cache-Control: private\r\n"));
+        assertThat(clients.remove(0).response().text()).isEqualTo("mine");
+        clients.add(site.begin("/"));
+        List<Held> others = List.of(site.nextHeld(), site.nextHeld(), site.nextHeld(), site.nextHeld());
+        for (Held each : others) {
+            each.connection().send(Answers.ok("theirs", "Cache-Control: private\r\n"));
+        }
+        for (RawClient client : clients) {
+            assertThat(client.response().text()).isEqualTo("theirs");
+        }
+    }
+
+    @Test
+    void followersOfAnotherVariantShareOneMoreRequest() throws Exception {
+        Held first = begin(0);
+        for (int i = 0; i < 3; i++) {
+            clients.add(site.begin("/", "Lang: de"));
+        }
+        site.respond("de", FRESH + "Vary: Lang\r\n");
+        first.connection().send(Answers.ok("none", FRESH + "Vary: Lang\r\n"));
+        assertThat(clients.remove(0).response().text()).isEqualTo("none");
+        for (RawClient client : clients) {
+            assertThat(client.response().text()).isEqualTo("de");
+        }
+        assertThat(site.requests).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Content-Length: 10, half!", "Transfer-Encoding: chunked, 5~half!~"})
+    void aTruncatedBodyLooksIncompleteToAllAndIsNotStored(String framing, String start) throws Exception {
+        Held first = begin(2);
+        first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + framing + "\r\n\r\n" + start.replace("~", "\r\n"));
+        for (RawClient client : clients) {
+            client.reader().responseHead();
+        }
+        first.connection().halfClose();
+        for (RawClient client : clients) {
+            ByteArrayOutputStream rest = new ByteArrayOutputStream();
+            client.drainTo(rest);
+            assertThat(rest.toByteArray()).asString().doesNotContain("0\r\n\r\n").hasSizeLessThan(11);
+        }
+        site.respond("whole", FRESH);
+        assertThat(site.get("/").text()).isEqualTo("whole");
+    }
+
+    @Test
+    void aBodyThatEndsWithTheConnectionIsNotStored() throws Exception {
+        Held first = begin(0);
+        first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + "\r\nmaybe half");
+        first.connection().halfClose();
+        assertThat(clients.get(0).response().text()).isEqualTo("maybe half");
+        site.respond("whole", FRESH);
+        assertThat(site.get("/").text()).isEqualTo("whole");
+    }
+
+    @Test
+    void aResponseThatWasOnItsWayDuringAChangeIsNotStored() throws Exception {
+        Held first = begin(0);
+        site.respond("new", FRESH);
+        site.node.exchange("DELETE / HTTP/1.1\r\nHost: a\r\n\r\n");
+        first.connection().send(Answers.ok("old", FRESH));
+        assertThat(clients.get(0).response().text()).isEqualTo("old");
+        assertThat(site.get("/").text()).isEqualTo("new");
+    }
+
+    @Test
+    void aChunkedBodyThatOutgrowsTheCacheStillReachesAllItsReaders() throws Exception {
+        Held first = begin(2);
+        first.connection().send(CHUNKED + chunk("a"));
+        for (RawClient client : clients) {
+            Await.until("the response has begun", () -> hasInput(client));
+        }
+        String rest = CachedSite.noise(1, 3 << 20);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<Future<WireResponse>> responses =
+                    clients.stream().map(client -> threads.submit(() -> client.response())).toList();
+            first.connection().send(chunk(rest) + chunk(""));
+            for (Future<WireResponse> response : responses) {
+                assertThat(response.get().text().equals("a" + rest)).isTrue();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        assertThat(site.requests).hasSize(1);
+        site.respond("small", FRESH);
+        assertThat(status(site.get("/"))).contains("uri-miss");
+    }
+
+    private static boolean hasInput(RawClient client) {
+        try {
+            return client.unreadBytes() > 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aLargeResponseStreamsThroughAndASmallChunkedOneIsStored() throws IOException {
+        String large = CachedSite.noise(2, 2 << 20);
+        site.respond(large, FRESH);
+        WireResponse passed = site.get("/large");
+        assertThat(passed.text().equals(large)).isTrue();
+        assertThat(status(passed)).isEqualTo("fwd=uri-miss; fwd-status=200");
+
+        String small = CachedSite.noise(3, 100_000);
+        site.respond(request -> CHUNKED + chunk(small) + chunk(""));
+        site.get("/small");
+        WireResponse hit = site.get("/small", "Range: bytes=4000-");
+        assertThat(hit.text().equals(small.substring(4000))).isTrue();
+        assertThat(site.requests).hasSize(2);
+    }
+}

@@ -1,0 +1,138 @@
+package io.millrace.proxy.feature.cache;
+
+import static io.millrace.proxy.feature.cache.CachedSite.EXPIRED;
+import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
+import static io.millrace.proxy.feature.cache.CachedSite.status;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Answers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.millrace.proxy.feature.cache.CachedSite.Held;
+
+/** Stale responses while a backend is slow, fails or is gone, and fresh ones after its return. */
+final class CacheOutageIT {
+
+    private static final String ERROR = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n";
+
+    private static String text(CachedSite site, String target) {
+        try {
+            return site.get(target).text();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void servesStaleWhileOneRequestRevalidates() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+            site.respond("old", EXPIRED + "Cache-Control: stale-while-revalidate=600\r\n");
+            site.get("/");
+            site.hold();
+            for (int i = 0; i < 5; i++) {
+                assertThat(status(site.get("/"))).isEqualTo("hit; detail=stale-while-revalidate");
+            }
+            site.nextHeld().connection().send(Answers.ok("new", FRESH));
+            Await.until("the new response", () -> text(site, "/").equals("new"));
+            assertThat(site.requests).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            on                      | public                              | 200
+            on                      | must-revalidate, stale-if-error=600 | 503
+            on                      | s-maxage=600                        | 503
+            on                      | stale-if-error=60                   | 503
+            { stale-if-error: 1m }  | public                              | 503
+            { stale-if-error: 0s }  | stale-if-error=600                  | 200
+            """)
+    void coversAnErrorAsLongAsItMay(String cache, String directives, int expected) throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: " + cache)) {
+            site.respond("old", EXPIRED + "Cache-Control: " + directives + "\r\n");
+            site.get("/");
+            site.respond(request -> ERROR);
+            assertThat(site.get("/").status()).isEqualTo(expected);
+            assertThat(site.outcomes("stale_on_error")).isEqualTo(expected == 200 ? 1 : 0);
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void aFailingPoolGetsOneRequestAtATimeAndNoClientWaitsForIt() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+            site.respond("old", EXPIRED);
+            for (int i = 0; i < 100; i++) {
+                site.get("/" + i);
+            }
+            site.respond(request -> ERROR);
+            for (int i = 0; i < 5; i++) {
+                assertThat(status(site.get("/" + i))).isEqualTo("fwd=stale; fwd-status=503; detail=stale-if-error");
+            }
+            site.hold();
+            site.requests.clear();
+            long begun = System.nanoTime();
+            for (int i = 5; i < 100; i++) {
+                assertThat(status(site.get("/" + i))).isEqualTo("hit; detail=stale-if-error");
+            }
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
+            assertThat(site.requests).hasSizeLessThanOrEqualTo((int) seconds + 2);
+
+            site.respond("new", FRESH);
+            Await.until("the backend's return", () -> text(site, "/0").equals("new"));
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void aBackendThatIsGoneFailsOnlyWhatIsNotStored() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+            site.respond("old", EXPIRED + "Connection: close\r\n");
+            site.get("/");
+            site.backend.refuse();
+            assertThat(site.get("/").text()).isEqualTo("old");
+            assertThat(site.get("/").text()).isEqualTo("old");
+            assertThat(site.node.meter("millrace.pool.unavailable")).isZero();
+            assertThat(site.get("/other").status()).isEqualTo(503);
+            assertThat(site.node.meter("millrace.pool.unavailable")).isEqualTo(1);
+
+            site.respond("new", FRESH);
+            site.backend.comeBack();
+            Await.until("the backend's return", () -> text(site, "/").equals("new"));
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void aHangingBackendIsNotAwaitedAndItsLateResponseIsStored() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on, timeouts: { request: 10m }")) {
+            site.respond("old", EXPIRED);
+            site.get("/");
+            site.hold();
+            assertThat(status(site.get("/"))).isEqualTo("fwd=stale; detail=stale-if-error");
+            assertThat(status(site.get("/"))).isEqualTo("hit; detail=stale-if-error");
+            Held late = site.nextHeld();
+            late.connection().send(Answers.ok("new", FRESH));
+            Await.until("the late response", () -> text(site, "/").equals("new"));
+            assertThat(site.requests).hasSize(2);
+        }
+    }
+
+    @Test
+    void aPageThatIsGoneIsNotServedInALaterOutage() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+            site.respond("old", EXPIRED);
+            site.get("/");
+            site.respond(request -> "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
+            site.get("/");
+            site.respond(request -> ERROR);
+            assertThat(site.get("/").status()).isEqualTo(503);
+        }
+    }
+}
