@@ -25,6 +25,9 @@ final class EpollOutput {
      */
     private static final int LARGE_BYTES = 16 * 1024;
 
+    /** The socket has room only while fewer bytes than this option's value are not transmitted yet. 0 is the default. */
+    private static final int TCP_NOTSENT_LOWAT = 25;
+
     private final EpollSocket socket;
     private final EpollShare share;
     private SendQueue unsent;
@@ -35,6 +38,7 @@ final class EpollOutput {
     private boolean wroteMuch;
     private boolean saidFull;
     private boolean awaitsSent;
+    private boolean awaitsTransmitted;
     private boolean endFollows;
     private boolean ended;
 
@@ -157,6 +161,52 @@ final class EpollOutput {
         return unsent == null || unsent.bytes() == 0;
     }
 
+    // ---- sendfile -------------------------------------------------------------------------------------------------
+
+    /** As {@link TcpSocket#sendFile}. */
+    int sendFile(ByteBuf head, SendableFile file, long position, int bytes) {
+        try {
+            if (head.isReadable() && nothingUnsent() && !ended()) {
+                // Held back for the file's first packet, as it would be for FIN.
+                head.skipBytes(sendLast(head, head.readableBytes()));
+            }
+            if (head.isReadable()) {
+                write(head, head.readableBytes());
+            }
+            int sent = ended() ? -1 : nothingUnsent() ? descriptor().sendFile(file, position, bytes) : 0;
+            if (sent >= 0 && sent < bytes) {
+                becomeFull();
+            }
+            return sent;
+        } catch (IOException e) {
+            breakOff(e);
+            return -1;
+        }
+    }
+
+    /** As {@link TcpSocket#awaitTransmitted}. */
+    void awaitTransmitted() {
+        if (!ended()) {
+            setAwaitsTransmitted(true);
+            becomeFull();
+        }
+    }
+
+    private void setAwaitsTransmitted(boolean awaits) {
+        awaitsTransmitted = awaits;
+        try {
+            descriptor().calls().setIntOpt(TcpCounts.LEVEL_TCP, TCP_NOTSENT_LOWAT, awaits ? 1 : 0);
+        } catch (IOException ignored) {
+            // Without the option, room is reported as usual, which is only earlier.
+        }
+    }
+
+    private void becomeFull() {
+        saidFull = true;
+        needlessRoomEvents = 0;
+        socket.askForRoomAnew();
+    }
+
     // ---- room -----------------------------------------------------------------------------------------------------
 
     /** As {@link TcpSocket#writable}. */
@@ -249,6 +299,9 @@ final class EpollOutput {
 
     private void tellRoom() {
         saidFull = false;
+        if (awaitsTransmitted) {
+            setAwaitsTransmitted(false);
+        }
         socket.handler().onWritable();
     }
 

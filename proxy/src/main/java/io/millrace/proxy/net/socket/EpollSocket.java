@@ -418,6 +418,24 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         return input.splicing();
     }
 
+    @Override
+    public boolean canSendFile() {
+        return true;
+    }
+
+    @Override
+    public int sendFile(ByteBuf head, SendableFile file, long position, int bytes) {
+        countSent(head.readableBytes());
+        int sent = output.sendFile(head, file, position, bytes);
+        countSent(Math.max(0, sent));
+        return sent;
+    }
+
+    @Override
+    public void awaitTransmitted() {
+        output.awaitTransmitted();
+    }
+
     // ---- upgrade --------------------------------------------------------------------------------------------------
 
     @Override

@@ -65,6 +65,12 @@ final class SocketDescriptor extends FileDescriptor {
         return KeptCalls.sendBeforeMore(intValue(), vector);
     }
 
+    /** As {@link KeptCalls#sendFile}. */
+    int sendFile(SendableFile file, long position, int bytes) throws IOException {
+        assert isOpen();
+        return KeptCalls.sendFile(intValue(), file.region, position, bytes);
+    }
+
     /** Sends FIN; a connection that has failed has no use for it. */
     void endOutput() {
         assert isOpen();

@@ -154,6 +154,12 @@ public abstract class TcpSocket {
 
     public abstract void flush();
 
+    /**
+     * Starts or ends a run of writes that may leave in one system call. Nothing but this socket's writes and {@link
+     * #writable} may happen on the worker in between.
+     */
+    public void batchWrites(boolean begins) {}
+
     /** Whether more may be written; if not, {@link SocketHandler#onWritable} follows. */
     public abstract boolean writable();
 
@@ -223,6 +229,28 @@ public abstract class TcpSocket {
     /** Whether a {@link #splice} from here is under way. */
     public boolean splicing() {
         return false;
+    }
+
+    // ---- sendfile -------------------------------------------------------------------------------------------------
+
+    /** Whether {@link #sendFile} and {@link #awaitTransmitted} may be called. */
+    public boolean canSendFile() {
+        return false;
+    }
+
+    /**
+     * Sends all of {@code head}, then as much of a range of the file as the kernel takes now. If that is not all, the socket
+     * is not {@link #writable}. The range must be in the page cache, or this waits for the disk.
+     *
+     * @return how many bytes of the file were taken; -1 if it ends before {@code position}, or if the output has ended
+     */
+    public int sendFile(ByteBuf head, SendableFile file, long position, int bytes) {
+        throw new UnsupportedOperationException("sendfile on " + getClass().getSimpleName());
+    }
+
+    /** Makes the socket not {@link #writable} until the kernel has transmitted all that it was given. */
+    public void awaitTransmitted() {
+        throw new UnsupportedOperationException("sendfile on " + getClass().getSimpleName());
     }
 
     // ---- upgrade --------------------------------------------------------------------------------------------------

@@ -21,6 +21,7 @@ final class TlsOutput {
     private final TlsShare share;
     private Records records;
     private ByteBuf gathered;
+    private boolean batching;
     private boolean ended;
     private boolean broken;
     private boolean endsWhenSent;
@@ -56,11 +57,24 @@ final class TlsOutput {
         } else if (gatheredBytes() + headBytes + (long) bytes < TlsShare.RECORD_BYTES) {
             gather(head, headBytes);
             gather(source, bytes);
+        } else if (batching) {
+            encryptThrough(head, headBytes);
+            encryptThrough(source, bytes);
         } else {
             share.cipher.clear();
             encryptThrough(head, headBytes);
             encryptThrough(source, bytes);
             encryptGathered();
+            send(share.cipher);
+        }
+    }
+
+    /** As {@link TlsSocket#batchWrites}: full records collect in the worker's buffer, and the rest stays gathered. */
+    void batch(boolean begins) {
+        batching = begins;
+        if (begins) {
+            share.cipher.clear();
+        } else {
             send(share.cipher);
         }
     }

@@ -413,6 +413,11 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     }
 
     @Override
+    public void batchWrites(boolean begins) {
+        output.batch(begins);
+    }
+
+    @Override
     public void flush() {
         output.flush();
     }

@@ -228,15 +228,34 @@ final class Http2Output {
         }
         int left = bytes;
         if (stream.unsent == null && mayGoFirst(stream)) {
-            for (int next = sendable(stream, left); next > 0; next = sendable(stream, left)) {
-                writeData(stream, source, next, next == left);
-                left -= next;
-            }
+            left = bytes > FrameType.MAX_FRAME_BYTES
+                    ? writeBatch(stream, source, bytes)
+                    : writeFrames(stream, source, bytes);
         }
         if (left > 0) {
             keep(stream, source, left);
             enqueue(stream);
         }
+    }
+
+    /** Several frames cost one system call, not one each. */
+    private int writeBatch(Http2Stream stream, ByteBuf source, int bytes) {
+        socket.batchWrites(true);
+        try {
+            return writeFrames(stream, source, bytes);
+        } finally {
+            socket.batchWrites(false);
+        }
+    }
+
+    /** Returns how many of the bytes have to wait. */
+    private int writeFrames(Http2Stream stream, ByteBuf source, int bytes) {
+        int left = bytes;
+        for (int next = sendable(stream, left); next > 0; next = sendable(stream, left)) {
+            writeData(stream, source, next, next == left);
+            left -= next;
+        }
+        return left;
     }
 
     /** How much of {@code bytes} may go out in one frame now. */

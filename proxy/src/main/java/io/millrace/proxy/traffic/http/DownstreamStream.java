@@ -44,6 +44,11 @@ interface DownstreamStream {
      */
     void spliceAnswer(TcpSocket source, long bytes);
 
+    /** Where the body of the response can be sent straight from a file; null if it cannot. */
+    default Outgoing fileOutputOrNull() {
+        return null;
+    }
+
     /** The end of the answer; {@code trailers} are whole lines or null. Ends the exchange on this side. */
     void answerEnd(byte[] trailers, int trailersLength);
 

@@ -263,6 +263,11 @@ final class Http1ServerStream implements DownstreamStream {
     }
 
     @Override
+    public @Nullable Outgoing fileOutputOrNull() {
+        return answer.framing() == BodyFraming.LENGTH && socket.canSendFile() ? out : null;
+    }
+
+    @Override
     public void answerEnd(byte @Nullable [] trailers, int trailersLength) {
         answer.end(trailers, trailersLength);
         if (clientEnds) {

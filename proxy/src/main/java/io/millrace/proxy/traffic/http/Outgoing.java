@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.net.socket.SendableFile;
 import io.millrace.proxy.net.loop.SpareBuffers;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.netty.buffer.ByteBuf;
@@ -49,6 +50,18 @@ final class Outgoing {
             socket.write(gathered, source, bytes);
             discard();
         }
+    }
+
+    /** Sends what is gathered and a range of a file, as {@link TcpSocket#sendFile} does. */
+    int sendFile(SendableFile file, long position, int bytes) {
+        noteWrite();
+        int sent = socket.sendFile(room(0), file, position, bytes);
+        discard();
+        return sent;
+    }
+
+    TcpSocket socket() {
+        return socket;
     }
 
     /** How often something was handed to the socket, and so out of the reach of {@link #discard}; may wrap around. */

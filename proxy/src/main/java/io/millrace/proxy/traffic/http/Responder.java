@@ -179,6 +179,17 @@ final class Responder implements BodyTransform.Output {
         }
     }
 
+    /** Where the body can be sent straight from a file; null if it must pass through memory. */
+    @Nullable
+    Outgoing fileOutput() {
+        return transform == null ? downstream.fileOutputOrNull() : null;
+    }
+
+    /** Counts bytes that were sent to {@link #fileOutput}. */
+    void sentFromFile(int bytes) {
+        recorder.sent(bytes);
+    }
+
     /** Whether the client's side has no room for more of the body. */
     boolean full() {
         if (downstream.writable()) {

@@ -2,9 +2,9 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.proxy.traffic.policy.FileSink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.netty.util.ReferenceCountUtil;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.BodySink;
 import io.millrace.proxy.traffic.policy.BodySource;
@@ -62,6 +62,11 @@ final class StreamedBody implements BodySink, Runnable {
     /** Whether {@link #move} is running or due, so that nothing else needs to call it. */
     private boolean moving;
 
+    /** The pieces that were sent in the current turn. */
+    private int pieces;
+
+    private @Nullable FileOutput fileOutput;
+
     /**
      * @param source null if the body is one shared buffer
      * @param length -1 if it is unknown
@@ -107,7 +112,7 @@ final class StreamedBody implements BodySink, Runnable {
 
     private void move() {
         moving = true;
-        int pieces = 0;
+        pieces = 0;
         while (state == State.READY && pieces < PIECES_PER_TURN && !responder.full() && state == State.READY) {
             if (unsent != null) {
                 sendPiece(unsent);
@@ -121,7 +126,7 @@ final class StreamedBody implements BodySink, Runnable {
         if (pieces > 0 && (state == State.READY || state == State.READING)) {
             responder.flush();
         }
-        if (state == State.READY && pieces == PIECES_PER_TURN) {
+        if (state == State.READY && pieces >= PIECES_PER_TURN && !responder.full()) {
             runLater();
         }
     }
@@ -162,6 +167,11 @@ final class StreamedBody implements BodySink, Runnable {
     }
 
     @Override
+    public void readAgain() {
+        deliver(State.READY, null);
+    }
+
+    @Override
     public void end() {
         deliver(lengthKnown ? State.FAILED : State.COMPLETE, null);
     }
@@ -169,6 +179,31 @@ final class StreamedBody implements BodySink, Runnable {
     @Override
     public void fail() {
         deliver(State.FAILED, null);
+    }
+
+    @Override
+    public int pieceBytes() {
+        return responder.pieceBytes();
+    }
+
+    @Override
+    public @Nullable FileSink fileSink() {
+        Outgoing out = fileOutput == null ? responder.fileOutput() : null;
+        if (out != null) {
+            fileOutput = new FileOutput(worker, out, this, listener);
+        }
+        return fileOutput;
+    }
+
+    /** Ends a read that has sent so many bytes from a file; -1 if it has failed. */
+    void onSentFromFile(int bytes) {
+        if (bytes > 0) {
+            listener.onBodyMoved();
+            responder.sentFromFile(bytes);
+            remaining -= bytes;
+            pieces += bytes / MAX_PIECE_BYTES;
+        }
+        accept(bytes < 0 ? State.FAILED : remaining == 0 ? State.COMPLETE : State.READY, null);
     }
 
     private void deliver(State next, @Nullable ByteBuf data) {
@@ -182,7 +217,7 @@ final class StreamedBody implements BodySink, Runnable {
                 resume();
             });
         } catch (RejectedExecutionException stopped) {
-            ReferenceCountUtil.release(data);
+            release(data);
         }
     }
 
@@ -191,18 +226,31 @@ final class StreamedBody implements BodySink, Runnable {
             state = next;
             unsent = data;
         } else {
-            ReferenceCountUtil.release(data);
+            release(data);
         }
     }
 
+    private static void release(@Nullable ByteBuf data) {
+        if (data != null) {
+            data.release();
+        }
+    }
+
+    /** A shared buffer counts as the copy of one piece would. */
     int heldBytes() {
-        return source == null ? 0 : source.heldBytes();
+        if (source != null) {
+            return source.heldBytes();
+        }
+        return unsent == null ? 0 : Math.min(unsent.capacity(), MAX_PIECE_BYTES);
     }
 
     void close() {
         state = State.CLOSED;
-        ReferenceCountUtil.release(unsent);
+        release(unsent);
         unsent = null;
+        if (fileOutput != null) {
+            worker.cancelDeadline(fileOutput);
+        }
         if (source != null) {
             source.close();
         }

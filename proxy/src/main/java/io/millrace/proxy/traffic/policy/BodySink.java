@@ -1,9 +1,10 @@
 package io.millrace.proxy.traffic.policy;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
-/** Takes the result of one {@link BodySource#read}: exactly one call. Threading: any thread. */
+/** Takes the result of one {@link BodySource#read}: one of the first four calls. Threading: any thread. */
 @NullMarked
 public interface BodySink {
 
@@ -14,9 +15,19 @@ public interface BodySink {
      */
     void write(ByteBuf data);
 
+    /** Ends the read without data. The next one follows when the client has room. */
+    void readAgain();
+
     /** Ends a body of unknown length. A body with a length ends with its last byte, so there this is a failure. */
     void end();
 
     /** The body cannot be completed. The client gets 500, or sees that the response is cut short. */
     void fail();
+
+    /** The size of a piece that is sent at once, so that its buffer is not held. Only from within the read. */
+    int pieceBytes();
+
+    /** The way to send the body with {@code sendfile}; null if the connection has none. Only from within the read. */
+    @Nullable
+    FileSink fileSink();
 }

@@ -1,144 +1,183 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.config.MediaTypes;
-import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
-import io.millrace.proxy.feature.policy.files.FileVersion.Conditions;
-import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.traffic.policy.LocalResponse;
-import java.io.EOFException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import java.util.Objects;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.io.IOException;
 import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import java.util.ArrayList;
+import io.millrace.proxy.feature.policy.files.LookupResult.Outcome;
+import io.millrace.proxy.net.loop.Worker;
+import io.netty.buffer.ByteBuf;
+import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 
-/**
- * One request for a file, copied out of its head, and the response to it. Threading: a file thread.
- *
- * @param directoryLocation where to redirect if the path is a directory; null to serve its index instead
- */
+/** Finds and opens the file for a path below the roots of one route. Threading: immutable; runs on a file thread. */
 @NullMarked
-record FileLookup(
-        FileThreads threads,
-        Worker worker,
-        FilePath path,
-        @Nullable String directoryLocation,
-        Conditions conditions,
-        @Nullable String range) {
-
-    static final LocalResponse NOT_FOUND =
-            LocalResponse.error(404, "not found").failure("file_not_found").build();
-    static final LocalResponse OVERLOADED = LocalResponse.error(503, "too many file requests")
-            .failure("files_overloaded")
-            .build();
+final class FileLookup {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileLookup.class);
-    private static final LocalResponse FORBIDDEN = LocalResponse.error(403, "permission denied")
-            .failure("file_forbidden")
-            .build();
-    private static final LocalResponse UNREADABLE = LocalResponse.error(500, "the file cannot be read")
-            .failure("file_error")
-            .build();
-    private static final LocalResponse PRECONDITION_FAILED =
-            LocalResponse.error(412, "precondition failed").build();
 
-    /** If the response has a streamed body, the caller must see to it that the body is closed. */
-    LocalResponse respond(DocumentRoot root) {
-        try {
-            Entry entry = root.find(path);
-            if (entry != null && entry.attributes().isDirectory()) {
-                if (directoryLocation != null) {
-                    return LocalResponse.status(301)
-                            .header("Location", directoryLocation)
-                            .build();
+    /** For a file that changes while it is opened or read. */
+    private static final int MAX_ATTEMPTS = 4;
+
+    private static final List<ContentCoding> CODINGS =
+            List.of(ContentCoding.ZSTD, ContentCoding.BROTLI, ContentCoding.GZIP);
+
+    private final StaticConfig config;
+    private final List<FilePath> index;
+    private final @Nullable FilePath fallback;
+    private final FileThreads threads;
+
+    FileLookup(StaticConfig config, FileThreads threads) {
+        this.config = config;
+        this.index = config.index().stream().map(name -> checked("/" + name)).toList();
+        this.fallback = config.fallback() == null ? null : checked(config.fallback());
+        this.threads = threads;
+    }
+
+    private static FilePath checked(String configured) {
+        return Objects.requireNonNull(FilePath.parse(configured), configured);
+    }
+
+    /**
+     * Ownership: the caller must release the result.
+     *
+     * @param path null if the request names nothing that may be served
+     * @param redirects whether a directory leads to a redirect, as opposed to its index
+     * @param largeBytes how much to read into memory of files that are not small
+     */
+    LookupResult find(@Nullable FilePath path, boolean redirects, long largeBytes, Worker worker) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return tryFind(path, redirects, largeBytes, worker);
+            } catch (AccessDeniedException denied) {
+                return new LookupResult(Outcome.FORBIDDEN);
+            } catch (IOException failed) {
+                boolean changed = failed instanceof NoSuchFileException || failed instanceof OpenFile.ChangedException;
+                if (!changed || attempt == MAX_ATTEMPTS) {
+                    LOG.debug("static: a file in {} cannot be read: {}", config.roots(), failed.toString());
+                    return new LookupResult(Outcome.UNREADABLE);
                 }
-                entry = root.find(path.withTrailingSlash(true));
+            } catch (OutOfMemoryError noBuffer) {
+                return new LookupResult(Outcome.OVERLOADED);
+            } catch (RuntimeException fault) {
+                LOG.error("static: internal error", fault);
+                return new LookupResult(Outcome.UNREADABLE);
             }
-            return entry == null ? NOT_FOUND : respond(entry);
+        }
+    }
+
+    private LookupResult tryFind(@Nullable FilePath path, boolean redirects, long largeBytes, Worker worker)
+            throws IOException {
+        List<DocumentRoot> roots = new ArrayList<>();
+        for (Path configured : config.roots()) {
+            DocumentRoot root = DocumentRoot.resolve(configured, config.followLinks());
+            if (root != null) {
+                roots.add(root);
+            }
+        }
+        Entry file = path == null ? null : first(roots, path);
+        if (file != null && file.attributes().isDirectory()) {
+            file = firstFile(roots, file.relative(), index);
+            // A directory without an index must not take its path away from the pool.
+            if (redirects && (file != null || config.elsePool() == null)) {
+                return new LookupResult(Outcome.DIRECTORY);
+            }
+        }
+        if (file == null && fallback != null) {
+            file = firstFile(roots, Path.of(""), List.of(fallback));
+        }
+        return file == null ? new LookupResult(Outcome.MISSING) : open(file, largeBytes, worker);
+    }
+
+    private static @Nullable Entry first(List<DocumentRoot> roots, FilePath path) throws IOException {
+        for (DocumentRoot root : roots) {
+            Entry found = root.find(path.relative(), path.name());
+            if (found != null && (!path.trailingSlash() || found.attributes().isDirectory())) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Entry firstFile(List<DocumentRoot> roots, Path directory, List<FilePath> names)
+            throws IOException {
+        for (DocumentRoot root : roots) {
+            for (FilePath name : names) {
+                Entry found = root.find(directory.resolve(name.relative()), name.name());
+                if (found != null && found.attributes().isRegularFile()) {
+                    return found;
+                }
+            }
+        }
+        return null;
+    }
+
+    private LookupResult open(Entry original, long largeBytes, Worker worker) throws IOException {
+        LookupResult result = new LookupResult(Outcome.FILE);
+        boolean complete = false;
+        try {
+            complete = tryAdd(result, original, null, largeBytes, worker);
+            for (ContentCoding coding : config.precompressed() ? CODINGS : List.<ContentCoding>of()) {
+                complete = complete && tryAddCompressed(result, original, coding, largeBytes, worker);
+            }
+            return complete ? result : new LookupResult(Outcome.OVERLOADED);
+        } finally {
+            if (!complete) {
+                result.release();
+            }
+        }
+    }
+
+    private boolean tryAddCompressed(
+            LookupResult result, Entry original, ContentCoding coding, long largeBytes, Worker worker)
+            throws IOException {
+        String suffix = switch (coding) {
+            case ZSTD -> ".zst";
+            case BROTLI -> ".br";
+            case GZIP -> ".gz";
+        };
+        try {
+            Path relative = FilePath.sibling(original.relative(), original.name() + suffix);
+            Entry file = original.root().find(relative, original.name());
+            return file == null || file.attributes().isDirectory() || tryAdd(result, file, coding, largeBytes, worker);
         } catch (AccessDeniedException denied) {
-            return FORBIDDEN;
-        } catch (NoSuchFileException deleted) {
-            return NOT_FOUND;
-        } catch (IOException failed) {
-            LOG.debug("static: a file in {} cannot be read: {}", root.root(), failed.toString());
-            return UNREADABLE;
-        } catch (RuntimeException fault) {
-            LOG.error("static: internal error", fault);
-            return UNREADABLE;
+            // The original can still be served.
+            return true;
         }
     }
 
-    private LocalResponse respond(Entry file) throws IOException {
-        long size = file.attributes().size();
-        FileVersion version = new FileVersion(
-                file.attributes().lastModifiedTime().toInstant(),
-                size,
-                WallClock.source().instant());
-        if (version.preconditionFails(conditions)) {
-            return PRECONDITION_FAILED;
+    /** Returns false if too many files are open. */
+    private boolean tryAdd(
+            LookupResult result, Entry entry, @Nullable ContentCoding coding, long largeBytes, Worker worker)
+            throws IOException {
+        long size = entry.attributes().size();
+        boolean small = size <= FileVariant.SMALL_BYTES;
+        OpenFile file = small ? OpenFile.forOneRead(entry) : OpenFile.forDownloads(entry, threads);
+        if (file == null) {
+            return false;
         }
-        if (version.notModified(conditions)) {
-            return withValidators(304, version).build();
-        }
-        ByteRange part = range != null && version.allowsRange(conditions) ? ByteRange.parse(range, size) : null;
-        if (part != null && part.length() == 0) {
-            return LocalResponse.error(416, "range not satisfiable")
-                    .header("Content-Range", part.contentRange(size))
-                    .build();
-        }
-        LocalResponse.Builder response = withValidators(part == null ? 200 : 206, version)
-                .header("Content-Type", MediaTypes.of(file.name()))
-                .header("Accept-Ranges", "bytes");
-        if (part != null) {
-            response.header("Content-Range", part.contentRange(size));
-        }
-        return withBody(response, file, part == null ? new ByteRange(0, size) : part);
-    }
-
-    private static LocalResponse.Builder withValidators(int status, FileVersion version) {
-        return LocalResponse.status(status)
-                .header("ETag", version.etag())
-                .header("Last-Modified", version.lastModified());
-    }
-
-    /* A body of one piece is read here, which saves two thread switches and keeps no file open. */
-    private LocalResponse withBody(LocalResponse.Builder response, Entry file, ByteRange part) throws IOException {
-        if (part.length() <= FileBody.PIECE_BYTES) {
-            return response.body(read(file, part)).build();
-        }
-        if (!threads.tryKeepFileOpen()) {
-            return OVERLOADED;
-        }
+        boolean kept = false;
         try {
-            return response.body(new FileBody(threads, worker, open(file), part), part.length())
-                    .build();
-        } catch (IOException failed) {
-            threads.fileClosed();
-            throw failed;
-        }
-    }
-
-    private static byte[] read(Entry file, ByteRange part) throws IOException {
-        byte[] bytes = new byte[(int) part.length()];
-        ByteBuffer target = ByteBuffer.wrap(bytes);
-        try (FileChannel channel = open(file)) {
-            while (target.hasRemaining()) {
-                if (channel.read(target, part.start() + target.position()) < 0) {
-                    throw new EOFException("the file has become shorter");
-                }
+            boolean inMemory = small || result.largeBytes() + size <= largeBytes;
+            // After a rename since the lookup, the open file would be another one.
+            ByteBuf content = inMemory ? file.read(0, (int) size, true, worker.allocator()) : null;
+            if (!inMemory) {
+                file.check(true);
+            }
+            result.add(new FileVariant(entry, coding, config.precompressed(), content, small ? null : file));
+            kept = !small;
+            return true;
+        } finally {
+            if (!kept) {
+                file.close();
             }
         }
-        return bytes;
-    }
-
-    private static FileChannel open(Entry file) throws IOException {
-        return FileChannel.open(file.realPath(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
     }
 }

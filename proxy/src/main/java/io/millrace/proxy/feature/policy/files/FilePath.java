@@ -41,10 +41,19 @@ record FilePath(Path relative, String name, boolean trailingSlash) {
             }
             uri.add(PERCENT_ENCODED.formatHex(name.getBytes(StandardCharsets.ISO_8859_1)));
         }
-        // A URI gives the file system the very bytes. A string would be encoded by the locale, which may be ASCII.
-        Path absolute = Path.of(URI.create(uri.toString()));
-        Path relative = name.isEmpty() ? Path.of("") : absolute.subpath(0, absolute.getNameCount());
-        return new FilePath(relative, name, rawPath.endsWith("/"));
+        return new FilePath(name.isEmpty() ? Path.of("") : relative(uri.toString()), name, rawPath.endsWith("/"));
+    }
+
+    /** The file beside {@code file} whose name is {@code name}, one character for each byte. */
+    static Path sibling(Path file, String name) {
+        String encoded = PERCENT_ENCODED.formatHex(name.getBytes(StandardCharsets.ISO_8859_1));
+        return file.resolveSibling(relative("file:///" + encoded));
+    }
+
+    /* A URI gives the file system the very bytes. A string would be encoded by the locale, which may be ASCII. */
+    private static Path relative(String uri) {
+        Path absolute = Path.of(URI.create(uri));
+        return absolute.subpath(0, absolute.getNameCount());
     }
 
     FilePath withTrailingSlash(boolean slash) {

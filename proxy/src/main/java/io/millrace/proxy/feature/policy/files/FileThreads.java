@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The threads that wait for the disk in place of the event loops. They start on demand and end when idle.
  *
- * <p>Threading: any. Limits: {@value #MAX_LOOKUPS} lookups, and one task at a time for each open file. Together these
+ * <p>Threading: any. Limits: {@value #MAX_LOOKUPS} lookups, and one task at a time for each download. Together these
  * bound the queue, and a download that has begun is never refused its next read.
  */
 @NullMarked
@@ -28,10 +28,12 @@ final class FileThreads {
     private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
     private final Semaphore undelivered = new Semaphore(MAX_UNDELIVERED);
     private final Semaphore openFiles;
+    private final int maxOpenFiles;
 
     /** @param maxOpenFiles how many files may stay open for downloads */
     FileThreads(int maxOpenFiles) {
         this.openFiles = new Semaphore(maxOpenFiles);
+        this.maxOpenFiles = maxOpenFiles;
         executor.allowCoreThreadTimeOut(true);
     }
 
@@ -62,6 +64,11 @@ final class FileThreads {
     /** Takes a place for a file that stays open, which {@link #fileClosed} gives back. Returns false at the limit. */
     boolean tryKeepFileOpen() {
         return openFiles.tryAcquire();
+    }
+
+    /** Whether files may stay open in case they are requested again. Half of the places are for downloads alone. */
+    boolean hasSpareFiles() {
+        return openFiles.availablePermits() > maxOpenFiles / 2;
     }
 
     void fileClosed() {

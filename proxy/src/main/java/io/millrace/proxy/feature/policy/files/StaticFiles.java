@@ -1,147 +1,201 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.feature.policy.files.FileVersion.Conditions;
-import io.millrace.proxy.traffic.policy.BodySource;
-import io.millrace.proxy.traffic.policy.Decision;
-import io.millrace.proxy.traffic.policy.LocalAction;
-import io.millrace.proxy.traffic.policy.LocalResponse;
-import io.millrace.proxy.traffic.policy.Pause;
-import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
-import io.millrace.proxy.traffic.policy.Request;
-import io.millrace.proxy.traffic.wire.HeaderName;
-import io.millrace.proxy.traffic.wire.Method;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import java.nio.charset.StandardCharsets;
-import java.util.Objects;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.LocalAction;
 import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.ProxyAction;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.Pause;
+import io.millrace.proxy.traffic.policy.Forward;
+import io.millrace.proxy.traffic.wire.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.RejectedExecutionException;
 
-/** Responds with the file that the request path names below a root directory. */
+/** Responds with the file that the request path names below a root directory. Threading: any worker. */
 @NullMarked
 final class StaticFiles implements LocalAction {
 
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private static final HeaderName IF_MATCH = HeaderName.of("If-Match");
-    private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("If-Unmodified-Since");
-    private static final HeaderName IF_NONE_MATCH = HeaderName.of("If-None-Match");
-    private static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("If-Modified-Since");
-    private static final HeaderName IF_RANGE = HeaderName.of("If-Range");
-    private static final HeaderName RANGE = HeaderName.of("Range");
+    private static final AtomicLong NEXT_ID = new AtomicLong();
 
     private static final LocalResponse METHOD_NOT_ALLOWED = LocalResponse.error(405, "method not allowed")
             .header("Allow", "GET, HEAD")
             .build();
+    private static final LocalResponse NOT_FOUND = error(404, "not found", "file_not_found");
+    private static final LocalResponse FORBIDDEN = error(403, "permission denied", "file_forbidden");
+    private static final LocalResponse UNREADABLE = error(500, "the file cannot be read", "file_error");
+    private static final LocalResponse OVERLOADED = error(503, "too many file requests", "files_overloaded");
 
-    private final DocumentRoot root;
+    /** Tells this route's entries in {@link HotFiles} from those of other routes and configurations. */
+    private final long id = NEXT_ID.incrementAndGet();
+
+    private final FileLookup lookup;
     private final boolean mounted;
     private final FileThreads threads;
+    private final @Nullable ProxyAction otherwise;
+    private final @Nullable PolicyCounter forwarded;
     private final PolicyCounter served;
     private final PolicyCounter notFound;
     private final PolicyCounter refused;
     private final PolicyCounter failed;
 
     /** @param mounted whether a rewrite maps the route's prefix to a directory, so that the bare prefix needs a redirect */
-    StaticFiles(StaticConfig config, boolean mounted, FileThreads threads, PolicyScope scope) {
+    StaticFiles(StaticConfig config, boolean mounted, FileThreads threads, PolicyContext context) {
+        PolicyScope scope = context.scope();
+        String pool = config.elsePool();
+        this.lookup = new FileLookup(config, threads);
         this.mounted = mounted;
-        this.root = new DocumentRoot(
-                config.root(),
-                config.index().stream().map(name -> checked("/" + name)).toList(),
-                config.fallback() == null ? null : checked(config.fallback()));
         this.threads = threads;
+        this.otherwise = pool == null ? null : new Forward(context.pool(pool));
+        this.forwarded = pool == null ? null : scope.counter("static", "forwarded");
         this.served = scope.counter("static", "served");
         this.notFound = scope.counter("static", "not_found");
         this.refused = scope.counter("static", "refused");
         this.failed = scope.counter("static", "failed");
     }
 
-    private static FilePath checked(String configured) {
-        return Objects.requireNonNull(FilePath.parse(configured), configured);
+    private static LocalResponse error(int status, String text, String failure) {
+        return LocalResponse.error(status, text).failure(failure).build();
+    }
+
+    @Override
+    public @Nullable ProxyAction otherwise() {
+        return otherwise;
     }
 
     @Override
     public Decision apply(Request request) {
         RequestHead head = request.head();
         if (head.method() != Method.GET && head.method() != Method.HEAD) {
-            return counted(request, METHOD_NOT_ALLOWED);
+            return forwardOr(request, METHOD_NOT_ALLOWED);
         }
-        String requested = text(head, head.pathStart(), head.pathEnd());
-        String rewritten = head.forwardedPath();
-        FilePath path = FilePath.parse(rewritten.isEmpty() ? "/" : rewritten);
-        if (path == null) {
-            // No file may be served under this name, but it can be a path of the application.
-            FilePath fallback = root.fallback();
-            return fallback == null ? counted(request, FileLookup.NOT_FOUND) : lookUp(request, fallback, null);
+        if (otherwise != null && head.upgradeRequested()) {
+            return forwardOr(request, NOT_FOUND);
         }
-        String query = text(head, head.pathEnd(), head.targetEnd());
-        return lookUp(
-                request,
-                mounted ? path.withTrailingSlash(requested.endsWith("/")) : path,
-                directoryLocation(requested, query));
+        Worker worker = request.worker();
+        HotFiles hot = HotFiles.of(worker);
+        FileKey key = hot.keyOf(id, head);
+        long nowNanos = worker.nowNanos();
+        Cached cached = hot.find(key, nowNanos);
+        if (cached == null) {
+            return lookUp(request, key.copy());
+        }
+        if (hot.needsRefresh(cached, nowNanos) && threads.tryReserveLookup()) {
+            refresh(worker, cached.key(), hot.beginRefresh(cached));
+        }
+        return respond(request, cached.result());
     }
 
-    private Decision lookUp(Request request, FilePath path, @Nullable String directoryLocation) {
-        FileLookup lookup = new FileLookup(
-                threads, request.worker(), path, directoryLocation, conditions(request), request.header(RANGE));
+    private Decision lookUp(Request request, FileKey key) {
         if (!threads.tryReserveLookup()) {
-            return counted(request, FileLookup.OVERLOADED);
+            return counted(request, OVERLOADED);
         }
+        Worker worker = request.worker();
         Pause pause = request.pause(LOOKUP_TIMEOUT_NANOS);
         threads.lookUp(() -> {
-            LocalResponse response = lookup.respond(root);
-            pause.resume(resumed -> deliver(resumed, response), () -> discard(response));
+            long startNanos = worker.nowNanos();
+            LookupResult result = find(key, 0, worker);
+            pause.resume(
+                    resumed -> {
+                        try {
+                            return respond(resumed, result);
+                        } finally {
+                            keep(worker, key, result, startNanos);
+                        }
+                    },
+                    () -> discard(result));
         });
         return pause;
+    }
+
+    private void refresh(Worker worker, FileKey key, long largeBytes) {
+        threads.lookUp(() -> {
+            long startNanos = worker.nowNanos();
+            LookupResult result = find(key, largeBytes, worker);
+            try {
+                worker.execute(() -> {
+                    HotFiles.of(worker).endRefresh(largeBytes);
+                    keep(worker, key, result, startNanos);
+                });
+            } catch (RejectedExecutionException stopped) {
+                discard(result);
+            }
+        });
+    }
+
+    /** Threading: a file thread. */
+    private LookupResult find(FileKey key, long largeBytes, Worker worker) {
+        FilePath path = FilePath.parse(key.path());
+        if (path != null && mounted) {
+            path = path.withTrailingSlash(key.requestedWithSlash());
+        }
+        boolean redirects = path != null && !path.trailingSlash() && !key.requestedWithSlash();
+        return lookup.find(path, redirects, largeBytes, worker);
+    }
+
+    private void keep(Worker worker, FileKey key, LookupResult result, long startNanos) {
+        if (result.largeBytes() > 0 && !threads.hasSpareFiles()) {
+            discard(result);
+        } else {
+            threads.lookupDelivered();
+            HotFiles.of(worker).put(key, result, startNanos);
+        }
+    }
+
+    private void discard(LookupResult result) {
+        threads.lookupDelivered();
+        result.release();
+    }
+
+    private Decision respond(Request request, LookupResult result) {
+        return switch (result.outcome()) {
+            case FILE -> counted(request, result.variantFor(request).respond(request));
+            case DIRECTORY -> counted(request, redirectToDirectory(request.head()));
+            case MISSING -> forwardOr(request, NOT_FOUND);
+            case FORBIDDEN -> counted(request, FORBIDDEN);
+            case UNREADABLE -> counted(request, UNREADABLE);
+            case OVERLOADED -> counted(request, OVERLOADED);
+        };
+    }
+
+    /* A location that starts with two slashes, or with a slash and a backslash, would name another host. */
+    private static LocalResponse redirectToDirectory(RequestHead head) {
+        String path = text(head, head.pathStart(), head.pathEnd());
+        int start = 0;
+        while (path.startsWith("//", start)) {
+            start++;
+        }
+        String query = text(head, head.pathEnd(), head.targetEnd());
+        return LocalResponse.status(301)
+                .header("Location", path.substring(start).replace("\\", "%5C") + "/" + query)
+                .build();
     }
 
     private static String text(RequestHead head, int start, int end) {
         return new String(head.bytes(), start, end - start, StandardCharsets.ISO_8859_1);
     }
 
-    /* A location that starts with two slashes, or with a slash and a backslash, would name another host. */
-    private static @Nullable String directoryLocation(String path, String query) {
-        if (path.endsWith("/")) {
-            return null;
+    private Decision forwardOr(Request request, LocalResponse withoutPool) {
+        if (forwarded == null) {
+            return counted(request, withoutPool);
         }
-        int start = 0;
-        while (path.startsWith("//", start)) {
-            start++;
-        }
-        return path.substring(start).replace("\\", "%5C") + "/" + query;
-    }
-
-    private static Conditions conditions(Request request) {
-        return new Conditions(
-                list(request, IF_MATCH),
-                request.header(IF_UNMODIFIED_SINCE),
-                list(request, IF_NONE_MATCH),
-                request.header(IF_MODIFIED_SINCE),
-                request.header(IF_RANGE));
-    }
-
-    private static @Nullable String list(Request request, HeaderName name) {
-        return request.find(name) < 0 ? null : request.head().list(name);
+        request.record(forwarded);
+        return Decision.CONTINUE;
     }
 
     private LocalResponse counted(Request request, LocalResponse response) {
         int status = response.status();
         request.record(status < 400 ? served : status == 404 ? notFound : status < 500 ? refused : failed);
         return response;
-    }
-
-    private LocalResponse deliver(Request request, LocalResponse response) {
-        threads.lookupDelivered();
-        request.worker().memory().noteRead(response.body().length);
-        return counted(request, response);
-    }
-
-    private void discard(LocalResponse response) {
-        threads.lookupDelivered();
-        BodySource source = response.source();
-        if (source != null) {
-            source.close();
-        }
     }
 }

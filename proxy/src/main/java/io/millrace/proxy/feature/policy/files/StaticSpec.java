@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.policy.files;
 
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.config.CrossChecks;
 import io.millrace.proxy.config.FileRef;
 import io.millrace.proxy.config.FileType;
 import io.millrace.proxy.config.Key;
@@ -29,8 +31,10 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
     private static final String FILE_NAME = "[A-Za-z0-9_][A-Za-z0-9_.~-]{0,254}";
     private static final String DEFAULT_INDEX = "index.html";
 
-    private static final Key<FileRef> ROOT =
-            Key.required("root", new FileType(), "Directory to which the whole request path is appended");
+    private static final Key<List<Located<FileRef>>> ROOT = Key.required(
+            "root",
+            new ListType<>("directories", new FileType(), 1, 8, true),
+            "Directory to which the whole request path is appended; of several, the first that has the file");
     private static final Key<List<Located<String>>> INDEX = Key.optional(
             "index",
             ListType.of(
@@ -42,10 +46,24 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
             Scalars.text("a path below root such as /index.html", 1024, "(?:/" + FILE_NAME + ")+", path -> path),
             "none",
             "File to serve instead of 404, for a single-page application");
+    private static final Key<String> POOL =
+            Key.required("pool", Scalars.name("a pool"), "Pool that gets these requests");
+    private static final Key<Values> ELSE = Key.optional(
+            "else",
+            new ShortForm<>(new Section(List.of(POOL)), POOL),
+            "none",
+            "Forward the requests for missing files, and those with other methods than GET and HEAD");
+    private static final Key<Boolean> PRECOMPRESSED = Key.withDefault(
+            "precompressed",
+            Scalars.bool(),
+            "false",
+            "Serve FILE.zst, FILE.br or FILE.gz in place of FILE to a client that accepts it");
+    private static final Key<Boolean> FOLLOW_LINKS = Key.withDefault(
+            "follow-links", Scalars.bool(), "false", "Also follow symbolic links that lead out of the root");
 
     private static final Key<Values> STATIC = Key.optional(
             "static",
-            new ShortForm<>(new Section(List.of(ROOT, INDEX, FALLBACK)), ROOT),
+            new ShortForm<>(new Section(List.of(ROOT, INDEX, FALLBACK, ELSE, PRECOMPRESSED, FOLLOW_LINKS)), ROOT),
             "none",
             "Serve files from a directory");
 
@@ -58,17 +76,36 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
         List<String> index = files.says(INDEX)
                 ? files.items(INDEX).stream().map(Located::value).toList()
                 : List.of(DEFAULT_INDEX);
-        return new StaticConfig(files.of(ROOT).path().toAbsolutePath(), index, files.of(FALLBACK));
+        return new StaticConfig(
+                files.items(ROOT).stream()
+                        .map(root -> root.value().path().toAbsolutePath())
+                        .toList(),
+                index,
+                files.of(FALLBACK),
+                pools(files).stream().map(Located::value).findFirst().orElse(null),
+                files.of(PRECOMPRESSED),
+                files.of(FOLLOW_LINKS));
+    }
+
+    @Override
+    public List<Located<String>> pools(Values files) {
+        return files.of(ELSE) == null ? List.of() : CrossChecks.said(List.of(files.located(ELSE)), POOL);
     }
 
     @Override
     public void check(Located<Values> files, Reading reading) {
-        FileRef root = files.value().of(ROOT);
-        if (root != null && !(Files.isDirectory(root.path()) && Files.isExecutable(root.path()))) {
+        for (Located<FileRef> root : CrossChecks.present(files.value().items(ROOT))) {
+            if (!(Files.isDirectory(root.value().path()) && Files.isExecutable(root.value().path()))) {
+                reading.refuse(
+                        root.spot(),
+                        Refused.printable(root.value().toString())
+                                + ": no such directory (expected: a directory that the user who runs Millrace can enter)");
+            }
+        }
+        if (files.value().says(FALLBACK) && files.value().says(ELSE)) {
             reading.refuse(
-                    files.value().located(ROOT).spot(),
-                    Refused.printable(root.toString())
-                            + ": no such directory (expected: a directory that the user who runs Millrace can enter)");
+                    files.value().located(ELSE).spot(),
+                    "else beside fallback (expected: one of them, since both take the requests for missing files)");
         }
     }
 
@@ -77,13 +114,13 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
         Policies route = Objects.requireNonNull(context.route()).policies();
         boolean mounted = route.all().stream().anyMatch(PolicyConfig::replacesPrefix)
                 && context.paths().stream().noneMatch(path -> path.startsWith("="));
-        plan.action(new StaticFiles(config, mounted, Shared.FILE_THREADS, context.scope()));
+        plan.action(new StaticFiles(config, mounted, Shared.FILE_THREADS, context));
     }
 
     @Override
     public List<String> habits() {
         return List.of(
-                "listeners : root|alias|tryfiles : write static: { root: DIRECTORY }, with fallback for a missing file");
+                "listeners : root|alias|tryfiles : write static: { root: DIRECTORY }, with fallback or else for a missing file");
     }
 
     /** Made on first use and shared by the process, as its file descriptors are. */

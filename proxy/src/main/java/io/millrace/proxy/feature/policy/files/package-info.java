@@ -1,6 +1,6 @@
 /**
- * The {@code static} action: serves the files of a directory. The entry type is {@link
- * StaticSpec}. Requests are parsed on their event loop; every file system call runs on a
- * thread of {@link io.millrace.proxy.feature.policy.files.FileThreads}.
+ * The {@code static} action: serves the files of directories. The entry type is {@link StaticSpec}. Each worker answers
+ * from its {@link io.millrace.proxy.feature.policy.files.HotFiles}. Whatever may wait for a disk runs on a thread of
+ * {@link io.millrace.proxy.feature.policy.files.FileThreads}.
  */
 package io.millrace.proxy.feature.policy.files;

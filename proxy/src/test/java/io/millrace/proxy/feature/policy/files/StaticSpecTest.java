@@ -17,6 +17,9 @@ final class StaticSpecTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             static: { root: missing }                            | missing   | no such directory
+            static: { root: [ ., missing ] }                     | missing   | no such directory
+            static: { root: ., else: { pool: nowhere } }         | nowhere   | nowhere
+            static: { root: ., fallback: /a, else: { pool: a } } | { pool: a  | else beside fallback
             static: page.html                                    | page.html | no such directory
             static: { root: ., index: [ ../a ] }                 | ../a      | a file name
             static: { root: ., fallback: /../a }                 | /../a     | a path below root

@@ -1,0 +1,84 @@
+package io.millrace.proxy.feature.policy.files;
+
+import io.millrace.proxy.traffic.wire.RequestHead;
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
+import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * All that a lookup depends on: the route, the path after any rewrite, and whether the requested path ends with a slash.
+ * It is comparable, so that paths with equal hashes cannot slow a hash map down.
+ *
+ * <p>Threading: a worker reuses one key to search without allocating. A {@link #copy} never changes.
+ */
+@NullMarked
+final class FileKey implements Comparable<FileKey> {
+
+    private static final byte[] NO_BYTES = {};
+
+    private long route;
+    private byte[] bytes = NO_BYTES;
+    private int start;
+    private int end;
+    private boolean slash;
+    private int hash;
+
+    /** Points this key at the path in {@code head}, and returns it. */
+    FileKey set(long routeId, RequestHead head) {
+        route = routeId;
+        bytes = head.requestTargetBytes();
+        start = head.requestTargetStart();
+        slash = head.pathEnd() > head.pathStart() && head.bytes()[head.pathEnd() - 1] == '/';
+        int sum = Long.hashCode(routeId);
+        int at = start;
+        for (int limit = head.requestTargetEnd(); at < limit && bytes[at] != '?'; at++) {
+            sum = 31 * sum + bytes[at];
+        }
+        end = at;
+        hash = sum;
+        return this;
+    }
+
+    FileKey copy() {
+        FileKey copy = new FileKey();
+        copy.route = route;
+        copy.bytes = Arrays.copyOfRange(bytes, start, end);
+        copy.end = end - start;
+        copy.slash = slash;
+        copy.hash = hash;
+        return copy;
+    }
+
+    String path() {
+        return start == end ? "/" : new String(bytes, start, end - start, StandardCharsets.ISO_8859_1);
+    }
+
+    int pathBytes() {
+        return end - start;
+    }
+
+    boolean requestedWithSlash() {
+        return slash;
+    }
+
+    @Override
+    public int compareTo(FileKey other) {
+        if (route != other.route) {
+            return Long.compare(route, other.route);
+        }
+        return slash != other.slash
+                ? Boolean.compare(slash, other.slash)
+                : Arrays.compare(bytes, start, end, other.bytes, other.start, other.end);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FileKey key && compareTo(key) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.proxy.feature.policy.files;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.AcceptedEncodings;
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import java.util.ArrayList;
+import io.millrace.proxy.traffic.policy.Request;
+
+/** What a {@link FileLookup} has found. Threading: made on a file thread, then owned by one worker. */
+@NullMarked
+final class LookupResult {
+
+    enum Outcome {
+        FILE,
+        /** The request lacks the trailing slash. */
+        DIRECTORY,
+        MISSING,
+        FORBIDDEN,
+        UNREADABLE,
+        OVERLOADED
+    }
+
+    private final Outcome outcome;
+
+    /** The original, then the forms in {@link #codings}. */
+    private final List<FileVariant> variants = new ArrayList<>(1);
+
+    private final List<ContentCoding> codings = new ArrayList<>();
+
+    LookupResult(Outcome outcome) {
+        this.outcome = outcome;
+    }
+
+    /** Ownership: takes {@code variant}. The original comes first. */
+    void add(FileVariant variant) {
+        variants.add(variant);
+        if (variant.coding() != null) {
+            codings.add(variant.coding());
+        }
+    }
+
+    Outcome outcome() {
+        return outcome;
+    }
+
+    FileVariant variantFor(Request request) {
+        ContentCoding best = codings.isEmpty() ? null : AcceptedEncodings.best(request.head(), codings);
+        return variants.get(best == null ? 0 : 1 + codings.indexOf(best));
+    }
+
+    /** Whether it can answer later requests. */
+    boolean isReusable() {
+        return outcome != Outcome.UNREADABLE
+                && outcome != Outcome.OVERLOADED
+                && variants.stream().allMatch(FileVariant::isReusable);
+    }
+
+    boolean isStale() {
+        for (int i = 0; i < variants.size(); i++) {
+            if (variants.get(i).isStale()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The size of the variants that are not small. */
+    long largeBytes() {
+        long bytes = 0;
+        for (FileVariant variant : variants) {
+            bytes += variant.isLarge() ? variant.size() : 0;
+        }
+        return bytes;
+    }
+
+    long bytesInMemory() {
+        long bytes = 0;
+        for (FileVariant variant : variants) {
+            bytes += variant.content() == null ? 0 : variant.size();
+        }
+        return bytes;
+    }
+
+    /** Lets the downloads of this result go on with the content of a later one. */
+    void offerSuccessor(LookupResult later) {
+        for (FileVariant variant : variants) {
+            later.variants.forEach(variant::offerSuccessor);
+        }
+    }
+
+    void release() {
+        variants.forEach(FileVariant::release);
+    }
+}
