@@ -35,7 +35,7 @@ public final class EveryMeter implements AutoCloseable {
                     access-log: { to: %1$s/access.log }
                     routes:
                       - { match: { host: "*.example.com", path: /v1/ }, pool: app, max-body: 1MiB }
-                      - { pool: app }
+                      - { pool: app, cache: on }
                   - name: secure
                     bind: 127.0.0.1:0
                     protocol: https

@@ -57,6 +57,13 @@ public final class DecisionView {
                 .toList();
     }
 
+    /** The latest record of each key of one kind, in any order. The cluster's may be tombstones or expired. */
+    public List<Decision> latest(String kind) {
+        return latest.values().stream()
+                .filter(decision -> decision.key().kind().equals(kind))
+                .toList();
+    }
+
     public @Nullable Decision active(RecordKey key) {
         Decision decision = latest.get(key);
         return decision != null && decision.record().activeAt(wallMillis) ? decision : null;

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.Feature;
 import java.util.List;
 import io.millrace.proxy.config.Values;
@@ -48,6 +50,21 @@ public final class CacheFeature implements Feature {
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new NodeCache();
+        return new NodeCache(node);
+    }
+
+    @Override
+    public List<Route> routes(NodeContext node) {
+        return List.of(PurgeRoute.of(node));
+    }
+
+    @Override
+    public StatusMember<CacheReport> statusMember() {
+        return new CacheStatusMember();
+    }
+
+    @Override
+    public List<Object> ctlCommands() {
+        return List.of(new PurgeCommand());
     }
 }

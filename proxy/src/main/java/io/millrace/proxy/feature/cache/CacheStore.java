@@ -106,6 +106,13 @@ final class CacheStore {
         return resource.variants;
     }
 
+    /** Each URL with its variants, the latest first. It may miss concurrent changes. Threading: not on a worker. */
+    Iterable<Map.Entry<String, List<StoredResponse>>> all() {
+        return () -> index.asMap().entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue().variants))
+                .iterator();
+    }
+
     /** A number that changes when the URL is invalidated or purged, and sometimes without that. */
     long version(String url) {
         return purges.get() + invalidations.get(stripe(url));

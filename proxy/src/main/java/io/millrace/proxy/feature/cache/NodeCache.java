@@ -1,5 +1,19 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.net.transfer.TransferSink;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import io.millrace.proxy.backend.pool.Pool;
+import java.util.Map;
+import java.util.Collection;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.backend.pool.Pools;
+import java.io.IOException;
+import io.millrace.proxy.control.NodeContext;
+import java.util.List;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import org.slf4j.LoggerFactory;
 import io.millrace.proxy.config.PoolConfig;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,16 +30,40 @@ import io.millrace.proxy.config.Config;
 
 /** The cache of a running node. Its store is made when a route first needs it. */
 @NullMarked
-final class NodeCache implements FeaturePart {
+final class NodeCache implements FeaturePart, UpgradePart {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCache.class);
     private static final long MIB = 1024 * 1024;
     private static final long DEFAULT_BYTES = 256 * MIB;
 
+    private final Purges purges;
+    private final CacheUpgradeReceiver inherited = new CacheUpgradeReceiver();
+
+    private @Nullable CacheUpgradeSender copied;
+    private Collection<Pool> pools = List.of();
     private @Nullable ScheduledExecutorService thread;
     private volatile @Nullable CacheStore store;
     /** The IDs of the routes that have a cache. */
     private volatile Set<String> routes = Set.of();
+
+    NodeCache(NodeContext node) {
+        purges = new Purges(node.decisions().store(), this::purge);
+    }
+
+    Purges purges() {
+        return purges;
+    }
+
+    /** Null unless a route of the active configuration has a cache. */
+    @Nullable
+    CacheStore activeStore() {
+        return routes.isEmpty() ? null : store;
+    }
+
+    /** The lock keeps an upgrade from looking at a purge that is half done. */
+    private synchronized long purge(Predicate<String> urls) {
+        return store == null ? 0 : store.purge(urls);
+    }
 
     /** The store of a configuration that has a cache, from its {@link #prepare} on. */
     CacheStore store() {
@@ -49,8 +87,8 @@ final class NodeCache implements FeaturePart {
     private void commit(Config next, Set<String> nextRoutes, long sizeBytes) {
         CacheStore current = store();
         current.resize(sizeBytes);
-        Set<String> pools = next.pools().stream().map(PoolConfig::name).collect(Collectors.toSet());
-        current.fills.breakers().keySet().retainAll(pools);
+        Set<String> poolNames = next.pools().stream().map(PoolConfig::name).collect(Collectors.toSet());
+        current.fills.breakers().keySet().retainAll(poolNames);
         if (!nextRoutes.containsAll(routes)) {
             current.removeAll((url, response) -> !nextRoutes.contains(response.variant.scope().route()));
         }
@@ -72,6 +110,56 @@ final class NodeCache implements FeaturePart {
                     most / MIB);
         }
         return Math.min(configured, most);
+    }
+
+    @Override
+    public void onPools(Config config, Pools next) {
+        pools = next.all();
+    }
+
+    @Override
+    public Map<Object, Consumer<Registration>> metrics() {
+        CacheStore active = activeStore();
+        return active == null ? Map.of() : CacheMetrics.of(active, pools);
+    }
+
+    // ---- an upgrade
+
+    @Override
+    public void copy(TransferSink successor) throws IOException {
+        CacheStore active = activeStore();
+        if (active != null) {
+            copied = new CacheUpgradeSender(active, this);
+            copied.copy(successor, NanoClock::now);
+        }
+    }
+
+    @Override
+    public void pause(TransferSink successor) throws IOException {
+        whileDraining(successor);
+    }
+
+    @Override
+    public void resume() {
+        copied = null;
+    }
+
+    @Override
+    public void release(TransferSink successor) throws IOException {
+        whileDraining(successor);
+    }
+
+    @Override
+    public void whileDraining(TransferSink successor) throws IOException {
+        if (copied != null) {
+            copied.sendRemovals(successor);
+        }
+    }
+
+    @Override
+    public boolean receive(TransferMessage message) throws IOException {
+        CacheStore active = activeStore();
+        return active != null && inherited.receive(message, active, routes);
     }
 
     @Override

@@ -70,6 +70,7 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
 
         final long failed;
         final long retried;
+        final DrillReport.CacheUse cache;
         /** Requests that never got an endpoint, less the extra attempts of those that got several. */
         final long unassigned;
 
@@ -87,6 +88,8 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
                     + failures.serverErrors().sum()
                     + FAILURES.stream().mapToLong(failures::count).sum();
             retried = replays + counters.connectFailovers().sum();
+            cache = new DrillReport.CacheUse(
+                    counters.cacheServed().sum(), counters.cacheStaleOnError().sum());
             unassigned = unavailable
                     + failures.count(Failure.QUEUE_FULL.word())
                     + failures.count(Failure.QUEUE_TIMEOUT.word())

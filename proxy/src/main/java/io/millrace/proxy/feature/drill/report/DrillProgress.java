@@ -19,6 +19,10 @@ public record DrillProgress(
         long requests,
         long failed,
         long retried,
+
+        @JsonPropertyDescription("Missing if the cache has served no request")
+        DrillReport.@Nullable CacheUse cache,
+
         double ratePerSecond,
 
         @JsonPropertyDescription("How much of the targets' traffic goes elsewhere now, 0 to 1; missing without traffic")
@@ -58,6 +62,10 @@ public record DrillProgress(
         }
         parts.add(counts.failed() + " failed");
         parts.add(counts.retried() + " retried");
+        DrillReport.CacheUse cache = counts.cache();
+        if (cache != null) {
+            parts.add(cache.served() + " from the cache (" + cache.staleOnError() + " in place of an error)");
+        }
         if (!report.dns().isEmpty()) {
             parts.add(times.dnsChangeMillis() == null ? "DNS answers unchanged" : "DNS answers changed");
         }
@@ -69,6 +77,7 @@ public record DrillProgress(
                 counts.total(),
                 counts.failed(),
                 counts.retried(),
+                cache,
                 Units.rounded(rate, 1),
                 moved,
                 times.detectMillis(),

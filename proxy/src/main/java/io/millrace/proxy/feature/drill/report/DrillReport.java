@@ -109,7 +109,28 @@ public record DrillReport(
             long failedDuringReturn,
 
             @JsonPropertyDescription("Answers from address pools; counted if the drill fails one")
-            long dnsQueries) {}
+            long dnsQueries,
+
+            @JsonPropertyDescription("Missing if the cache served none") @Nullable
+            CacheUse cache) {}
+
+    /** The requests that the cache served in place of a backend. They are part of the total, and none has failed. */
+    public record CacheUse(
+            long served,
+
+            @JsonPropertyDescription("Those that got a stale response in place of an error")
+            long staleOnError) {
+
+        static final CacheUse NONE = new CacheUse(0, 0);
+
+        CacheUse plus(CacheUse other) {
+            return new CacheUse(served + other.served, staleOnError + other.staleOnError);
+        }
+
+        CacheUse minus(CacheUse other) {
+            return new CacheUse(served - other.served, staleOnError - other.staleOnError);
+        }
+    }
 
     /** One entry of the plan's {@code expect} section. */
     public record Expectation(String name, String expected, String measured, Verdict verdict) {}

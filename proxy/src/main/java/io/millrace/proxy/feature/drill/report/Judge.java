@@ -283,6 +283,11 @@ final class Judge {
                                     + " after the rollback, but too little traffic reached the targets to time its"
                                     + " return.");
         }
+        DrillReport.CacheUse cache = evidence.counts().cache();
+        if (cache != null && cache.staleOnError() > 0) {
+            notes.add(Units.count(cache.staleOnError(), "request") + " got a stale response from the cache in place of"
+                    + " an error. That lasts only as long as stale-if-error allows.");
+        }
         if (evidence.counts().failedDuringReturn() > 0) {
             notes.add(Units.count(evidence.counts().failedDuringReturn(), "request") + " failed after the rollback.");
         }

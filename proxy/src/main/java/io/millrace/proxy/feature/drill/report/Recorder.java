@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.feature.drill.report.DrillReport.CacheUse;
+import java.util.Objects;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.manager.TrafficStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
@@ -66,6 +68,7 @@ final class Recorder {
     private @Nullable Long readyMillis;
     private long atTargetsWhenRestored;
     private boolean finished;
+    private CacheUse cache = CacheUse.NONE;
 
     /** Must be created just before the targets fail. */
     Recorder(Drill drill, String node, boolean resumed, TrafficSource source, List<Counters> baseline) {
@@ -92,6 +95,8 @@ final class Recorder {
         last = baseline.isEmpty() ? start : baseline.get(0);
         baseline.forEach(this::record);
         record(start);
+        // The baseline is not part of the fault.
+        cache = CacheUse.NONE;
         checkErrors(0);
     }
 
@@ -115,6 +120,7 @@ final class Recorder {
         endMillis = recording.endMillis();
         restoredMillis = recording.restoredMillis();
         finished = recording.finished();
+        cache = Objects.requireNonNullElse(recording.cache(), CacheUse.NONE);
         for (DrillReport.FailedNode own : recording.failedNodes()) {
             unreadyMillis = own.unreadyMillis();
             readyMillis = own.readyMillis();
@@ -269,7 +275,8 @@ final class Recorder {
                 peaks.zones(),
                 peaks.addressPools(),
                 linkPeaks.all(node),
-                failsThisNode ? List.of(new DrillReport.FailedNode(node, unreadyMillis, readyMillis)) : List.of());
+                failsThisNode ? List.of(new DrillReport.FailedNode(node, unreadyMillis, readyMillis)) : List.of(),
+                cache);
     }
 
     private long record(Counters now) {
@@ -279,6 +286,9 @@ final class Recorder {
             if (before != null && before.pool.counters().equals(pool.pool.counters()) && counts(pool.pool)) {
                 routingChanged |= !before.routing.equals(pool.routing);
                 writer.add(before, pool, targets(pool.pool), measuredShares.getOrDefault(pool.pool.name(), 0.0));
+                if (endMillis == null) {
+                    cache = cache.plus(pool.cache.minus(before.cache));
+                }
             }
         }
         List<String> failed = drill.plan().addressPools();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param failedNodes this node if the drill fails it, with both times counted from the start; otherwise empty
  * @param series the names of the timeline's counters from {@link Timeline#FIRST_SERIES} on
  * @param dns the policies that answered with a target, with the times at which that changed
+ * @param cache from the start to the rollback; null from a release without a cache
  */
 @NullMarked
 record Recording(
@@ -37,7 +38,8 @@ record Recording(
         List<LoadPeaks.Peak> peaks,
         Map<String, Workload> addressPoolPeaks,
         List<DrillReport.LinkLoad> links,
-        List<DrillReport.FailedNode> failedNodes) {
+        List<DrillReport.FailedNode> failedNodes,
+        DrillReport.@Nullable CacheUse cache) {
 
     /** How far a node has come. */
     enum Stage {
@@ -74,7 +76,8 @@ record Recording(
                 peaks,
                 addressPoolPeaks,
                 links,
-                failedNodes);
+                failedNodes,
+                cache);
     }
 
     /** The index of a series in the timeline. One that the node lacks gets an index that always counts 0. */

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.feature.drill.report.DrillReport.CacheUse;
+import java.util.Objects;
 import io.millrace.proxy.feature.capacity.Prediction;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
@@ -161,7 +163,16 @@ final class ReportBuilder {
                 Math.max(0, Math.round(totals.between(Timeline.FAILED, 0, last)) - failed),
                 totals.series(Series.Kind.ADDRESS_POOL).stream()
                         .mapToLong(totals::duringFault)
-                        .sum());
+                        .sum(),
+                cacheUse(total));
+    }
+
+    /** The total is interpolated, so it may be a little below what the nodes have counted. */
+    private @Nullable CacheUse cacheUse(long total) {
+        CacheUse sum =
+                totals.recordings().map(Recording::cache).filter(Objects::nonNull).reduce(CacheUse.NONE, CacheUse::plus);
+        long served = Math.min(total, sum.served());
+        return served == 0 ? null : new CacheUse(served, Math.min(served, sum.staleOnError()));
     }
 
     private List<DnsChange> dnsChanges() {

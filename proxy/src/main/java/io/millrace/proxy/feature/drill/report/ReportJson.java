@@ -63,6 +63,8 @@ final class ReportJson {
         for (String holder : List.of("", "/report", "/recording")) {
             addIfMissing(json.at(holder), "failedNodes");
             addIfMissing(json.at(holder + "/chart"), "nodes");
+            addCacheIfMissing(json.at(holder));
+            addCacheIfMissing(json.at(holder + "/requests"));
         }
         T value = MAPPER.treeToValue(json, type);
         if (value == null) {
@@ -75,6 +77,13 @@ final class ReportJson {
     private static void addIfMissing(JsonNode holder, String list) {
         if (holder instanceof ObjectNode object && !object.has(list)) {
             object.putArray(list);
+        }
+    }
+
+    /** Releases without a cache did not write this member of recordings and of request counts. */
+    private static void addCacheIfMissing(JsonNode holder) {
+        if (holder instanceof ObjectNode object && !object.has("cache")) {
+            object.putNull("cache");
         }
     }
 

@@ -98,6 +98,11 @@ final class ReportSections {
                 counts.baselineShare() > 0 ? Units.number((double) counts.toFailedTargets()) + " to the targets" : ""));
         facts.add(new Fact("Failed requests", Units.number((double) counts.failed()), share(counts.failed())));
         facts.add(new Fact("Retried requests", Units.number((double) counts.retried()), share(counts.retried())));
+        DrillReport.CacheUse cache = counts.cache();
+        if (cache != null) {
+            facts.add(new Fact("Served from the cache", count(cache.served()), share(cache.served())));
+            facts.add(new Fact("Stale in place of an error", count(cache.staleOnError()), share(cache.staleOnError())));
+        }
         if (counts.dnsQueries() > 0 || !report.dns().isEmpty()) {
             facts.add(new Fact("DNS queries", Units.number((double) counts.dnsQueries()), ""));
         }

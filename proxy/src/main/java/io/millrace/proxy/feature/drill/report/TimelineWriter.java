@@ -49,9 +49,11 @@ final class TimelineWriter {
         byLink.forEach(
                 (hop, count) -> add(new Series(Series.Kind.LINK, "", hop.link(), targets.isTarget(hop.link())), count));
         counts[Timeline.AT_TARGETS] += targets.atTargets(assigned, byLink);
-        expected += share * (double) total;
+        DrillReport.CacheUse cache = now.cache.minus(before.cache);
+        // A stale response in place of an error is traffic that has moved from the pool to the cache.
+        expected += share * (double) (total + cache.staleOnError());
         counts[Timeline.EXPECTED] = Math.round(expected * Timeline.SCALE);
-        counts[Timeline.REQUESTS] += total + now.unassigned - before.unassigned;
+        counts[Timeline.REQUESTS] += total + cache.served() + now.unassigned - before.unassigned;
         counts[Timeline.FAILED] += now.failed - before.failed;
         counts[Timeline.RETRIED] += now.retried - before.retried;
     }

@@ -46,7 +46,7 @@ class ClientSearch {
   }
 }
 
-class AccountLine {
+export class AccountLine {
   constructor() {
     this.sign = sign('good');
     this.name = el('dt');

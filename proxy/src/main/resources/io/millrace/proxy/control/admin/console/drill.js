@@ -22,6 +22,8 @@ function figuresOf(progress = {}) {
     ['requests', progress.requests, count],
     ['failed', progress.failed, count],
     ['retried', progress.retried, count],
+    ['from the cache', progress.cache?.served, count],
+    ['stale in place of errors', progress.cache?.staleOnError, count],
     ['no data from', progress.missingNodes?.length ? progress.missingNodes : null, list],
   ].filter(([, value]) => value !== undefined && value !== null).map(([name, value, format]) => [name, format(value)]);
 }

@@ -1,5 +1,6 @@
 // From the node's report to what is shown of it. What the API calls things ends here.
 
+import {cacheOf} from './cache.js';
 import {clock, count, lasting, list, many, percent} from './words.js';
 
 /** Signs of states, the one to look at first first. */
@@ -28,6 +29,7 @@ export function pictureOf(report, history) {
   const listeners = report.listeners.map((listener) => listenerOf(listener, history));
   const pools = report.pools.map((pool) => poolOf(pool, listeners, orders, history));
   const queries = report.gtm && history.note('gtm', report.gtm.queries, 0).rate;
+  const cache = report.cache && cacheOf(report.cache, history);
   history.end();
   return {
     node: {name: report.node.name, zone: report.node.zone, seconds: report.uptimeMillis / 1000},
@@ -36,6 +38,7 @@ export function pictureOf(report, history) {
     drill: report.drill,
     reload: report.reload,
     capacity: report.capacity,
+    cache,
     links: report.links ?? [],
     problems: report.problems,
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,

@@ -40,6 +40,14 @@ export function bitRate(bitsPerSecond) {
   return `${Number((bitsPerSecond / size).toPrecision(3))}${NARROW}${unit}`;
 }
 
+const SIZES = [['GiB', 2 ** 30], ['MiB', 2 ** 20], ['KiB', 2 ** 10]];
+
+/** 0 B, 830 KiB, 1.5 GiB */
+export function bytes(value) {
+  const [unit, size] = SIZES.find(([, least]) => value >= least) ?? ['B', 1];
+  return `${Number((value / size).toFixed(value < 10 * size ? 1 : 0))}${NARROW}${unit}`;
+}
+
 /** How long something took, exact enough to compare: 52 ms, 1.5 s, 2 min. */
 export function took(millis) {
   if (millis < 1) {

@@ -93,6 +93,22 @@ class ReportBuilderTest {
     }
 
     @Test
+    void addsUpWhatTheCachesServedAlsoBesideAnOlderNode() {
+        SimulatedNode other = named("n2");
+        node.cache = new DrillReport.CacheUse(1_000, 30);
+        other.cache = new DrillReport.CacheUse(200, 4);
+
+        DrillReport report = report(node, other, named("older"));
+
+        assertThat(ReportText.of(report))
+                .containsPattern("Served from the cache +1.?200")
+                .containsPattern("Stale in place of an error +34")
+                .contains("34 requests got a stale response");
+        assertThat(ReportPage.of(report)).contains("Served from the cache");
+        assertThat(ReportText.of(report(named("older")))).doesNotContain("cache");
+    }
+
+    @Test
     void aFailedStandbyHasNoTrafficToMove() {
         assertThat(nodeReport("n2", Long.MAX_VALUE, 10_040L).summary())
                 .isEqualTo("Too little traffic to judge traffic-moved-within.");

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.feature.drill.Drill;
@@ -53,6 +54,23 @@ class ReportStoreTest {
         DrillReport loaded = reopened().all().get(0);
         assertThat(loaded.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
         assertThat(loaded.complete()).isTrue();
+    }
+
+    @Test
+    void readsTheReportsAndRecordingsOfAReleaseWithoutACache() throws IOException {
+        keep(reopened(), report(0, true));
+        Path file = state.resolve("drills/id-100.json");
+        Files.writeString(file, withoutCache(Files.readString(file)));
+        assertThat(reopened().all()).containsExactly(report(0, true));
+
+        String recording = new String(ReportJson.write(new SimulatedNode().recording()), UTF_8);
+        assertThat(ReportJson.read(ReportJson.tree(withoutCache(recording).getBytes(UTF_8)), Recording.class).cache())
+                .isNull();
+    }
+
+    private static String withoutCache(String json) {
+        assertThat(json).contains(",\"cache\":null");
+        return json.replace(",\"cache\":null", "");
     }
 
     @Test

@@ -37,6 +37,7 @@ final class SimulatedNode {
     long seed = 1;
     List<DnsChange> dns = List.of();
     boolean hasEndpoints = true;
+    DrillReport.CacheUse cache;
     List<DrillReport.FailedNode> failedNodes = List.of();
     /** The node receives requests only between these instants. */
     long servesFromMillis = Long.MIN_VALUE;
@@ -106,6 +107,7 @@ final class SimulatedNode {
                 List.of(),
                 Map.of(),
                 List.of(),
-                failedNodes);
+                failedNodes,
+                cache);
     }
 }

@@ -1,0 +1,76 @@
+package io.millrace.proxy.feature.cache;
+
+import io.millrace.proxy.control.admin.Scoped;
+import org.slf4j.Logger;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.control.admin.Steering;
+import io.millrace.proxy.control.NodeContext;
+import org.slf4j.LoggerFactory;
+import io.millrace.proxy.config.OverrideScope;
+import org.jspecify.annotations.NullMarked;
+import java.util.List;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.control.admin.Answer;
+import io.millrace.proxy.control.admin.Call;
+import io.millrace.proxy.control.admin.Problem;
+import io.millrace.proxy.control.admin.Route;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+/** {@code POST /cache/purge}. */
+@NullMarked
+final class PurgeRoute {
+
+    static final String PATH = "/cache/purge";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PurgeRoute.class);
+
+    /** A request to remove cached responses. */
+    record PurgeRequest(
+            @JsonPropertyDescription("The start of the URLs, such as https://example.com/a/; /a/ for all hosts")
+            @Nullable String prefix,
+            @JsonPropertyDescription("Reason for the log; may be missing") @Nullable String reason,
+            @JsonPropertyDescription(Scoped.DESCRIPTION) @Nullable OverrideScope scope)
+            implements Scoped {}
+
+    /** What a purge has done. */
+    record PurgeResult(
+            @JsonPropertyDescription("As it was matched, without a scheme") String prefix,
+            @JsonPropertyDescription("Responses removed on this node") long removed,
+            List<String> warnings) {}
+
+    private PurgeRoute() {}
+
+    static Route of(NodeContext node) {
+        return Route.post(
+                PATH,
+                "Remove the cached responses whose URL has a prefix",
+                PurgeRequest.class,
+                PurgeResult.class,
+                call -> purge(node.part(NodeCache.class), call));
+    }
+
+    private static Answer purge(NodeCache cache, Call call) throws Problem {
+        PurgeRequest request = call.body(PurgeRequest.class);
+        if (request == null || request.prefix() == null) {
+            throw new Problem(HttpResponseStatus.BAD_REQUEST, "no prefix (expected: the start of a URL, or / for everything)");
+        }
+        UrlPrefix prefix;
+        try {
+            prefix = UrlPrefix.parse(request.prefix());
+        } catch (IllegalArgumentException invalid) {
+            throw new Problem(HttpResponseStatus.BAD_REQUEST, invalid.getMessage());
+        }
+        Origin origin = Steering.origin(call, request.reason());
+        Purges.Purged purged;
+        try {
+            purged = cache.purges().purge(prefix, origin, request.scope());
+        } catch (DecisionRefusedException refused) {
+            throw new Problem(HttpResponseStatus.CONFLICT, refused.getMessage());
+        }
+        LOG.info("admin: purged {} from the cache, responses removed: {}, by {}", prefix, purged.removed(), origin);
+        List<String> warnings = cache.activeStore() == null ? List.of("no route of this node has a cache") : List.of();
+        return Scoped.respond(purged.delivery(), new PurgeResult(prefix.toString(), purged.removed(), warnings));
+    }
+}

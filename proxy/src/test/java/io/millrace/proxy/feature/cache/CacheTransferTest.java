@@ -1,0 +1,122 @@
+package io.millrace.proxy.feature.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import io.millrace.proxy.testing.ExpectedLog;
+import java.util.Set;
+import java.util.List;
+import java.util.ArrayList;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
+import io.millrace.proxy.testing.CleanState;
+import java.util.concurrent.TimeUnit;
+import java.util.Random;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(CleanState.class)
+@ExpectedLog("too large to copy")
+class CacheTransferTest {
+
+    private static final long SIZE = 16 << 20;
+
+    private final CacheStore old = new CacheStore(SIZE, Runnable::run);
+    private final CacheStore next = new CacheStore(SIZE, Runnable::run);
+    private final CacheUpgradeSender sender = new CacheUpgradeSender(old, new Object());
+    private final CacheUpgradeReceiver receiver = new CacheUpgradeReceiver();
+    private final List<Integer> messageBytes = new ArrayList<>();
+
+    @AfterEach
+    void leavesNoMemoryBehind() {
+        for (CacheStore store : List.of(old, next)) {
+            store.purge(url -> true);
+            assertThat(store.memory.usedBytes()).isZero();
+        }
+    }
+
+    private void deliver(TransferMessage message) throws IOException {
+        messageBytes.add(message.body().available());
+        receiver.receive(message, next, Set.of("route"));
+    }
+
+    private void put(String url, String route, String language, int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        StoredBody body = StoredBody.begin(old.memory, length);
+        body.append(Unpooled.wrappedBuffer(bytes), length);
+        body.finish(StoredBody.State.COMPLETE);
+        HeaderLines headers =
+                new HeaderLines(List.of(new HeaderLines.Line("ETag", "\"é: 1\""), new HeaderLines.Line("Empty", "")));
+        Variant variant = new Variant(
+                new Variant.Scope(route, "app", true, "x-host:b\n"), List.of(HeaderName.of("Lang")), List.of(language));
+        old.put(url, new StoredResponse(203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, length), old.version(url));
+        body.release();
+    }
+
+    private static byte[] bytes(StoredResponse response) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        StoredBody.Reader reader = response.body.open(() -> {});
+        for (ByteBuf piece = reader.peek(SIZE); piece != null; piece = reader.peek(SIZE)) {
+            all.writeBytes(ByteBufUtil.getBytes(piece));
+            reader.skip(piece.readableBytes());
+        }
+        reader.close();
+        return all.toByteArray();
+    }
+
+    private List<String> copiedUrls() {
+        List<String> urls = new ArrayList<>();
+        next.all().forEach(entry -> urls.add(entry.getKey()));
+        return urls;
+    }
+
+    @Test
+    void variantsArriveUnchangedInSmallMessages() throws Exception {
+        put("a/ü", "route", "de", 0);
+        put("a/ü", "route", "en", 1_500_000);
+        put("a/gone", "removed route", "en", 10);
+
+        sender.copy(this::deliver, () -> 0);
+
+        assertThat(copiedUrls()).containsExactly("a/ü");
+        assertThat(next.variants("a/ü", 0))
+                .usingRecursiveComparison()
+                .ignoringFields("body")
+                .isEqualTo(old.variants("a/ü", 0));
+        assertThat(bytes(next.variants("a/ü", 0).get(0))).isEqualTo(bytes(old.variants("a/ü", 0).get(0)));
+        assertThat(messageBytes).allMatch(bytes -> bytes < 300_000);
+    }
+
+    @Test
+    void theCopyEndsWithItsTimeAndKeepsNoPartOfABody() throws Exception {
+        put("a/1", "route", "en", 1_500_000);
+        put("a/2", "route", "en", 1_500_000);
+
+        // Each message takes a second.
+        sender.copy(this::deliver, () -> TimeUnit.SECONDS.toNanos(messageBytes.size()));
+
+        assertThat(messageBytes).hasSize(CacheUpgradeSender.MAX_SECONDS + 1);
+        assertThat(copiedUrls()).isEmpty();
+    }
+
+    @Test
+    void onlyWhatIsRemovedAfterTheCopyIsRemovedInTheSuccessor() throws Exception {
+        List.of("a/kept", "a/purged", "a/changed").forEach(url -> put(url, "route", "en", 10));
+        sender.copy(this::deliver, () -> 0);
+
+        old.purge("a/purged"::equals);
+        sender.sendRemovals(this::deliver);
+        assertThat(copiedUrls()).containsOnly("a/kept", "a/changed");
+
+        old.invalidate("a/changed");
+        put("a/changed", "route", "en", 11);
+        sender.sendRemovals(this::deliver);
+        assertThat(copiedUrls()).containsOnly("a/kept");
+    }
+}
