@@ -120,6 +120,11 @@ public final class Browser implements AutoCloseable {
         return post(session + "/execute/sync", Map.of("script", script, "args", List.of()));
     }
 
+    /** Empties the browser's own HTTP cache. */
+    public void clearCache() {
+        command("Network.clearBrowserCache", Map.of());
+    }
+
     /** Runs a script in every page from here on, before any of the page's own. */
     public void runFirst(String script) {
         command("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
