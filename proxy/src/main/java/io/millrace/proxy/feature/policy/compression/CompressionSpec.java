@@ -60,7 +60,7 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
     private static final Key<Integer> LEVEL = Key.withDefault(
             "level",
             Scalars.whole(1, 9),
-            "4",
+            "3",
             "gzip level: 1 is the fastest, 9 the smallest. Zstandard and Brotli use a comparable level");
 
     private static final Key<Optional<Values>> COMPRESSION = Key.optional(

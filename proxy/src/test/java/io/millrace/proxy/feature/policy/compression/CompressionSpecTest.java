@@ -1,16 +1,28 @@
 package io.millrace.proxy.feature.policy.compression;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.config.RouteMistakes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Mistakes in {@code compression} are reported at their place. */
+/** The explanation of {@code compression}, and the reports of mistakes in it. */
 final class CompressionSpecTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void explainsTheEncodingsInOrder() {
+        CompressionConfig config =
+                new CompressionConfig(List.of(ContentCoding.BROTLI, ContentCoding.GZIP), List.of("text/*"), 256, 3);
+        assertThat(config.describe()).isEqualTo("compression: br, gzip at level 3 from 256 bytes for text/*");
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
