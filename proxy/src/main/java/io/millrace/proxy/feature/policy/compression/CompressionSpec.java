@@ -2,25 +2,22 @@ package io.millrace.proxy.feature.policy.compression;
 
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.config.KeepingOff;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.ListType;
 import io.millrace.proxy.config.Located;
 import io.millrace.proxy.config.OffOr;
-import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.ScalarType;
 import io.millrace.proxy.config.Scalars;
 import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.ValueType;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
-import org.snakeyaml.engine.v2.nodes.Node;
 
 /** The keys of the {@code compression} policy. */
 @NullMarked
@@ -60,7 +57,7 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
     private static final Key<Integer> LEVEL = Key.withDefault(
             "level",
             Scalars.whole(1, 9),
-            "3",
+            "4",
             "gzip level: 1 is the fastest, 9 the smallest. Zstandard and Brotli use a comparable level");
 
     private static final Key<Optional<Values>> COMPRESSION = Key.optional(
@@ -91,30 +88,6 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
         return compression.says(TYPES)
                 ? compression.items(TYPES).stream().map(Located::value).toList()
                 : DEFAULT_TYPES;
-    }
-
-    /** Makes {@code off} a value, because on a route it differs from leaving the key out. */
-    private record KeepingOff(OffOr type) implements ValueType<Optional<Values>> {
-
-        @Override
-        public Optional<Values> read(Node node, String path, Reading reading) {
-            return Optional.ofNullable(type.read(node, path, reading));
-        }
-
-        @Override
-        public String expected() {
-            return "on, off, or these keys";
-        }
-
-        @Override
-        public Map<String, Object> schema() {
-            return type.schema();
-        }
-
-        @Override
-        public Section section() {
-            return type.section();
-        }
     }
 
     @Override

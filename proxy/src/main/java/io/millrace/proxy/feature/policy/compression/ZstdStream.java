@@ -27,13 +27,13 @@ final class ZstdStream extends CompressedStream {
     private final WorkerEncoders encoders;
     private final ZstdCompressCtx context;
 
-    /** Takes the policy's {@code level}. One less in Zstandard's scale gives about the size that gzip gives. */
+    /** Takes the policy's {@code level}. Two less in Zstandard's scale gives about the size that gzip gives. */
     ZstdStream(WorkerEncoders encoders, ByteBufAllocator allocator, int level) {
         super(allocator);
         this.encoders = encoders;
         context = encoders.takeZstd();
         context.reset();
-        context.setLevel(Math.max(1, level - 1))
+        context.setLevel(Math.max(1, level - 2))
                 .setWindowLog(WINDOW_LOG)
                 .setHashLog(TABLE_LOG)
                 .setChainLog(TABLE_LOG);
