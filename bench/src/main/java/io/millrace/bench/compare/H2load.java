@@ -25,6 +25,8 @@ record H2load(int core) {
                 "--clients=" + traffic.connections(),
                 "--max-concurrent-streams=" + traffic.streams(),
                 "--duration=" + seconds,
+                // Otherwise h2load never ends if a handshake is unfinished when the time is over.
+                "--connection-inactivity-timeout=10",
                 "--tls13-ciphers=TLS_AES_128_GCM_SHA256"));
         if (traffic.kind().equals("http1")) {
             command.add("--h1");
