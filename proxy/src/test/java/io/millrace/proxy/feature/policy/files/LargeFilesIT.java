@@ -195,14 +195,15 @@ final class LargeFilesIT {
     @Tag("lab")
     void aClientThatReadsSlowlyOutlastsTheIdleTimeout() throws IOException {
         byte[] content = write("slow", MIB / 2);
-        try (RawClient client = beginDownload("brief", "slow");
+        try (RawClient client = RawClient.connect(node.address("brief"), 8192);
                 RawClient silent = node.connect()) {
+            client.send(request("slow", "")).response("HEAD");
             int read = 0;
             for (int i = 0; i < 30; i++) {
                 read += client.readExactly(12_000).length;
                 assertThat(silent.silentFor(100)).isTrue();
             }
-            assertThat(read + rest(client).length).isEqualTo(content.length);
+            assertThat(client.readExactly(content.length - read)).endsWith(content[content.length - 1]);
         }
     }
 }
