@@ -164,15 +164,8 @@ final class EpollOutput {
     // ---- sendfile -------------------------------------------------------------------------------------------------
 
     /** As {@link TcpSocket#sendFile}. */
-    int sendFile(ByteBuf head, SendableFile file, long position, int bytes) {
+    int sendFile(SendableFile file, long position, int bytes) {
         try {
-            if (head.isReadable() && nothingUnsent() && !ended()) {
-                // Held back for the file's first packet, as it would be for FIN.
-                head.skipBytes(sendLast(head, head.readableBytes()));
-            }
-            if (head.isReadable()) {
-                write(head, head.readableBytes());
-            }
             int sent = ended() ? -1 : nothingUnsent() ? descriptor().sendFile(file, position, bytes) : 0;
             if (sent >= 0 && sent < bytes) {
                 becomeFull();

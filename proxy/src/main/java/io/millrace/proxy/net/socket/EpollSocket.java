@@ -424,9 +424,8 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     }
 
     @Override
-    public int sendFile(ByteBuf head, SendableFile file, long position, int bytes) {
-        countSent(head.readableBytes());
-        int sent = output.sendFile(head, file, position, bytes);
+    public int sendFile(SendableFile file, long position, int bytes) {
+        int sent = output.sendFile(file, position, bytes);
         countSent(Math.max(0, sent));
         return sent;
     }

@@ -239,12 +239,12 @@ public abstract class TcpSocket {
     }
 
     /**
-     * Sends all of {@code head}, then as much of a range of the file as the kernel takes now. If that is not all, the socket
+     * Sends as much of a range of the file as the kernel takes now. If that is not all, the socket
      * is not {@link #writable}. The range must be in the page cache, or this waits for the disk.
      *
      * @return how many bytes of the file were taken; -1 if it ends before {@code position}, or if the output has ended
      */
-    public int sendFile(ByteBuf head, SendableFile file, long position, int bytes) {
+    public int sendFile(SendableFile file, long position, int bytes) {
         throw new UnsupportedOperationException("sendfile on " + getClass().getSimpleName());
     }
 

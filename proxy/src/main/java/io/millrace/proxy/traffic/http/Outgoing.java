@@ -54,10 +54,9 @@ final class Outgoing {
 
     /** Sends what is gathered and a range of a file, as {@link TcpSocket#sendFile} does. */
     int sendFile(SendableFile file, long position, int bytes) {
+        writeGathered();
         noteWrite();
-        int sent = socket.sendFile(room(0), file, position, bytes);
-        discard();
-        return sent;
+        return socket.sendFile(file, position, bytes);
     }
 
     TcpSocket socket() {

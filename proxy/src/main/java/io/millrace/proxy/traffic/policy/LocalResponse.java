@@ -43,6 +43,21 @@ public final class LocalResponse implements Decision {
         this.failure = builder.failure;
     }
 
+    private LocalResponse(LocalResponse model, BodySource streamed) {
+        this.status = model.status;
+        this.head = model.head;
+        this.body = NO_BODY;
+        this.shared = null;
+        this.source = streamed;
+        this.errorText = model.errorText;
+        this.failure = model.failure;
+    }
+
+    /** The same head with another body of the same length. */
+    public LocalResponse withSource(BodySource streamed) {
+        return new LocalResponse(this, streamed);
+    }
+
     /** Starts a response with a status from 200 to 599. */
     public static Builder status(int status) {
         return new Builder(status);

@@ -51,6 +51,7 @@ final class FileBody extends Deadline implements BodySource {
     private long prefetchedNanos;
     private @Nullable ByteBuf ahead;
     private long aheadStart;
+    private boolean sentFromFile;
     private boolean closed;
 
     /** Ownership: takes one reference to {@code file}. */
@@ -68,7 +69,10 @@ final class FileBody extends Deadline implements BodySource {
         variant = variant.latest();
         ByteBuf content = variant.content();
         FileSink direct = sendable == null ? null : sink.fileSink();
-        if (sendable != null && direct != null) {
+        FileSnapshot snapshot = sentFromFile ? null : variant.snapshot();
+        if (direct != null && snapshot != null) {
+            position += direct.send(snapshot.sendable(), position, (int) (end - position));
+        } else if (sendable != null && direct != null) {
             sendFile(sendable, content != null, sink, direct);
         } else if (content != null) {
             sendPiece(content, (int) position, sink);
@@ -84,6 +88,7 @@ final class FileBody extends Deadline implements BodySource {
      * byte, which completes the response, waits until all others are transmitted and the file is found unchanged.
      */
     private void sendFile(SendableFile from, boolean justRead, BodySink sink, FileSink direct) {
+        sentFromFile = true;
         long last = end - 1;
         long cachedEnd = justRead ? end : worker.nowNanos() - prefetchedNanos < PREFETCH_VALID_NANOS ? prefetchedEnd : 0;
         if (position >= cachedEnd) {

@@ -38,6 +38,7 @@ final class FileVariant {
     private final @Nullable OpenFile file;
 
     private @Nullable ByteBuf content;
+    private @Nullable FileSnapshot snapshot;
     private @Nullable LocalResponse whole;
     private @Nullable LocalResponse notModified;
 
@@ -66,6 +67,7 @@ final class FileVariant {
         this.varies = varies;
         this.content = content;
         this.file = file;
+        this.snapshot = content != null && size() >= FileBody.MIN_SENDFILE_BYTES ? FileSnapshot.of(content) : null;
     }
 
     @Nullable
@@ -86,10 +88,10 @@ final class FileVariant {
         return file == null || file.sendable() != null;
     }
 
-    /** Whether a download that starts now could fail because the file has changed. A small one cannot. */
+    /** Whether a download that starts now would read a file that has changed. */
     boolean isStale() {
         try {
-            if (file != null) {
+            if (file != null && content == null) {
                 file.check(true);
             }
             return false;
@@ -102,6 +104,12 @@ final class FileVariant {
     @Nullable
     ByteBuf content() {
         return content;
+    }
+
+    /** Null if there is none, or no longer. */
+    @Nullable
+    FileSnapshot snapshot() {
+        return snapshot;
     }
 
     /** Ownership: the caller must return the response as its decision. */
@@ -135,7 +143,8 @@ final class FileVariant {
     private LocalResponse whole(Worker worker) {
         if (file != null) {
             FileBody body = new FileBody(worker, this, file.retain(), new ByteRange(0, size()));
-            return withHeaders(200).body(body, size()).build();
+            whole = whole == null ? withHeaders(200).body(body, size()).build() : whole.withSource(body);
+            return whole;
         }
         ByteBuf body = retainContent();
         if (whole == null) {
@@ -182,6 +191,10 @@ final class FileVariant {
         }
         if (file != null) {
             file.release();
+            if (snapshot != null) {
+                file.threads().execute(snapshot::close);
+                snapshot = null;
+            }
         }
     }
 }

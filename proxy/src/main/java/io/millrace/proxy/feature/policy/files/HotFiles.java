@@ -19,7 +19,8 @@ import java.util.Iterator;
  * One worker's lookups of the last second. A request shortly before a result
  * expires starts the next lookup in the background, so the requests for a hot file never wait.
  *
- * <p>Threading: that worker. Limits: the oldest results are evicted at the limit. Large files take at most half of it.
+ * <p>Threading: that worker. Limits: the oldest results are evicted at the limit. Large files are read only while
+ * half of it stays free, not counting the new file's snapshot.
  */
 @NullMarked
 final class HotFiles extends Deadline implements MemoryHolder, AutoCloseable {
@@ -118,7 +119,7 @@ final class HotFiles extends Deadline implements MemoryHolder, AutoCloseable {
     private boolean mayLoad(Cached cached) {
         return cached.requests >= HOT_REQUESTS
                 && cached.largeBytes <= MAX_FILE_BYTES
-                && bytes - cached.bytes + reservedBytes + cached.largeBytes <= limitBytes / 2;
+                && bytes - cached.bytes + 2 * reservedBytes + cached.largeBytes <= limitBytes / 2;
     }
 
     /** Returns how many bytes of large files the refresh may read. Pass that to {@link #endRefresh}. */

@@ -78,6 +78,7 @@ final class LookupResult {
         long bytes = 0;
         for (FileVariant variant : variants) {
             bytes += variant.content() == null ? 0 : variant.size();
+            bytes += variant.snapshot() == null ? 0 : variant.size();
         }
         return bytes;
     }

@@ -1,7 +1,10 @@
 package io.millrace.proxy.feature.policy.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.UncheckedIOException;
+import java.util.function.BooleanSupplier;
 import io.millrace.proxy.testing.RawClient;
 import java.util.Random;
 import io.millrace.proxy.testing.TestNode;
@@ -10,7 +13,6 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.OpenDescriptors;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.Await;
 import java.io.ByteArrayOutputStream;
@@ -155,7 +157,7 @@ final class LargeFilesIT {
                 }
             }
         }
-        Await.until("the file is closed", () -> !OpenDescriptors.described().toString().contains(name));
+        Await.until("the file is closed", () -> !OpenFiles.anyPathContains(name));
     }
 
     @ParameterizedTest
@@ -179,6 +181,29 @@ final class LargeFilesIT {
             assertThat(frame.type()).isEqualTo(written ? Http2Client.RST_STREAM : Http2Client.DATA);
             assertThat(Arrays.mismatch(body.toByteArray(), content)).isEqualTo(written ? body.size() : -1);
         }
+    }
+
+    @Test
+    @Tag("lab")
+    void aHotFileIsSentFromASnapshotThatAWriteDoesNotReachAndThatIsFreed() throws IOException {
+        assumeTrue(Files.isWritable(Path.of("/dev/shm")), "there is no /dev/shm");
+        BooleanSupplier hasSnapshot = () -> OpenFiles.anyPathContains("/dev/shm/millrace-");
+        Await.until("earlier snapshots are closed", () -> !hasSnapshot.getAsBoolean());
+        byte[] content = write("hot", MIB / 2);
+        Await.until("a snapshot", () -> {
+            try {
+                assertThat(Arrays.mismatch(node.exchange(request("hot", "")).body(), content)).isNegative();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+            return hasSnapshot.getAsBoolean();
+        });
+        try (RawClient client = beginDownload("web", "hot")) {
+            Change.OVERWRITTEN.apply(root.resolve("hot"), content.length);
+            byte[] received = rest(client);
+            assertThat(received.length < content.length || Arrays.equals(received, content)).isTrue();
+        }
+        Await.until("the snapshot is closed", () -> !hasSnapshot.getAsBoolean());
     }
 
     @Test

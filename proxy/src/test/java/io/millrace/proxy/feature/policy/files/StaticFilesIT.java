@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Http2Client;
-import io.millrace.proxy.testing.OpenDescriptors;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
@@ -314,6 +313,6 @@ final class StaticFilesIT {
         }
         Await.until(
                 "the file is closed",
-                () -> !OpenDescriptors.described().toString().contains("huge.bin"));
+                () -> !OpenFiles.anyPathContains("huge.bin"));
     }
 }
