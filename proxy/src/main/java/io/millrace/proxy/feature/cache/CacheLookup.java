@@ -123,8 +123,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         if (!onError && !(accepted && leftNanos + config.whileRevalidateNanos(stored.freshness) > 0)) {
             return false;
         }
-        boolean due = !stored.failing || nowNanos - stored.failedNanos >= PoolBreaker.RETRY_NANOS;
-        if (due && store.fills.find(key()) == null && (!poolFails || breaker.tryProbe(nowNanos))) {
+        if (store.fills.find(key()) == null && breaker.tryRefresh(stored, poolFails, nowNanos)) {
             new Fill(route, request, key(), client.worker()).refreshInBackground(client, stored);
         }
         return onError
@@ -146,7 +145,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
             return;
         }
         Consumer<Fill.Result> callback = new Waiter();
-        if (other.join(callback)) {
+        if (other.join(callback, nowNanos)) {
             joins++;
             waiter = callback;
             await(other, stored);

@@ -85,6 +85,9 @@ final class Fill implements Fetch.Listener {
     private @Nullable Result result;
     private int users = 1;
     private boolean inBackground;
+    /** Whether a later request has not joined it, and so fetches the response anew. */
+    private boolean superseded;
+
     private boolean over;
 
     /** Its creator is its first user. */
@@ -149,10 +152,16 @@ final class Fill implements Fetch.Listener {
 
     // ---- users
 
-    /** Adds a user, who gets the result once, on any thread. Returns false if the fill is over, or older than a purge. */
-    synchronized boolean join(Consumer<Result> waiter) {
-        if (over || store.version(request.url()) != version) {
+    /**
+     * Adds a user, who gets the result once, on any thread. Returns false if the fill is over or older than a purge, or if its
+     * response has expired while it arrives.
+     */
+    synchronized boolean join(Consumer<Result> waiter, long nowNanos) {
+        boolean expired = result instanceof Arrived arrived && arrived.response().leftNanos(route.config, nowNanos) <= 0;
+        if (over || expired || store.version(request.url()) != version) {
             store.fills.withdraw(key, this);
+            superseded = true;
+            worker.tryExecute(this::endIfUnwanted);
             return false;
         }
         users++;
@@ -182,7 +191,7 @@ final class Fill implements Fetch.Listener {
 
     private void endIfUnwanted() {
         synchronized (this) {
-            boolean storing = arriving == null || !arriving.body.overflowed();
+            boolean storing = !superseded && (arriving == null || !arriving.body.overflowed());
             if (over || users > 0 || (storing && tryRunInBackground())) {
                 return;
             }
@@ -287,7 +296,7 @@ final class Fill implements Fetch.Listener {
                 && updated.headers.length <= MAX_HEADER_BYTES
                 && headers.lines().size() <= MAX_HEADERS;
         if (stored) {
-            store.put(request.url(), updated, version);
+            keep(updated);
         } else {
             store.fills.markUnshared(request, worker.nowNanos());
             removeOutdated(confirmed, 304);
@@ -311,13 +320,19 @@ final class Fill implements Fetch.Listener {
         if (vary == null || !request.shares(freshness) || !StoredResponse.storable(status, headers, freshness, route.config)) {
             return null;
         }
-        if (route.config.lifetimeNanos(freshness) > 0) {
-            store.fills.unmark(request);
-        } else {
+        if (route.config.lifetimeNanos(freshness) == 0) {
             // Each client has to validate it.
             store.fills.markUnshared(request, worker.nowNanos());
         }
         return Variant.of(request.scope(), vary, Objects.requireNonNull(fetch).head());
+    }
+
+    /** Only a complete response shows that requests can wait for each other again: a body may still outgrow the cache. */
+    private void keep(StoredResponse complete) {
+        if (route.config.lifetimeNanos(complete.freshness) > 0) {
+            store.fills.unmark(request);
+        }
+        store.put(request.url(), complete, version);
     }
 
     private void share(Arrived arrived) {
@@ -394,7 +409,7 @@ final class Fill implements Fetch.Listener {
         if (received != null) {
             received.body.finish(bodyState);
             if (bodyState == StoredBody.State.COMPLETE && !received.body.overflowed()) {
-                store.put(request.url(), received, version);
+                keep(received);
             }
             received.body.release();
         }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
+import java.util.Set;
+import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -13,10 +15,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class PoolBreaker {
 
-    /** The time between two attempts while the pool, or one URL, fails. */
+    /** The least time between two refreshes of one response in the background, or of all while the pool fails. */
     static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** For this long after it has failed, a response lets the others go first. */
+    private static final long YIELD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final int FAILURES_TO_OPEN = 5;
+
+    /** The responses that have failed since the last success. Guarded by this. */
+    private final Set<StoredResponse> failed = new HashSet<>();
 
     private volatile int failures;
     private volatile @Nullable Long probedNanos;
@@ -26,11 +34,16 @@ final class PoolBreaker {
         return failures >= FAILURES_TO_OPEN;
     }
 
-    /** A request failed for which there was a stale response. Other failures say too little: any client can cause a 500. */
+    /**
+     * A request failed for which there was a stale response. Other failures say too little: any client can cause a 500. Each
+     * response counts once, since one broken page is no outage.
+     */
     synchronized void onFailure(StoredResponse stale, long nowNanos) {
-        stale.failedNanos = nowNanos;
+        stale.triedNanos = nowNanos;
         stale.failing = true;
-        failures = Math.min(FAILURES_TO_OPEN, failures + 1);
+        if (!open() && failed.add(stale)) {
+            failures = failed.size();
+        }
     }
 
     /** @param refreshed the stored response that the request was for, if there was one */
@@ -39,14 +52,28 @@ final class PoolBreaker {
             refreshed.failing = false;
         }
         if (failures != 0) {
-            failures = 0;
+            synchronized (this) {
+                failed.clear();
+                failures = 0;
+            }
         }
     }
 
-    /** Whether it is time for an attempt, which the caller then makes. */
-    synchronized boolean tryProbe(long nowNanos) {
+    /** Whether it is time to refresh a response in the background, which the caller then does. */
+    boolean tryRefresh(StoredResponse stale, boolean poolFails, long nowNanos) {
+        long sinceNanos = nowNanos - stale.triedNanos;
+        // Otherwise a popular page that stays broken would take every attempt, and hide the pool's return.
+        boolean yields = stale.failing && sinceNanos < YIELD_NANOS;
+        if (sinceNanos < RETRY_NANOS || (poolFails && !tryProbe(yields ? 2 * RETRY_NANOS : RETRY_NANOS, nowNanos))) {
+            return false;
+        }
+        stale.triedNanos = nowNanos;
+        return true;
+    }
+
+    private synchronized boolean tryProbe(long pauseNanos, long nowNanos) {
         Long last = probedNanos;
-        if (last != null && nowNanos - last < RETRY_NANOS) {
+        if (last != null && nowNanos - last < pauseNanos) {
             return false;
         }
         probedNanos = nowNanos;

@@ -145,7 +145,9 @@ final class StoredBody {
     /** Whether the writer has to wait for readers. If so, {@code resume} runs once on a reader's thread. */
     synchronized boolean full(Runnable resume) {
         boolean full = overflowed && !freePassed();
-        onRoom = full ? resume : null;
+        if (full) {
+            onRoom = resume;
+        }
         return full;
     }
 
@@ -158,6 +160,10 @@ final class StoredBody {
         for (Chunk first = origin.next; first != null && first.end <= passed; first = origin.next) {
             free(first);
             origin = first;
+            // Half of the room goes back to the cache, and the other half keeps the writer moving.
+            long spare = Math.min((first.end - first.start) / 2, reservedBytes - MIN_WINDOW_BYTES);
+            reservedBytes -= spare;
+            memory.release(spare);
         }
         return allocatedBytes < reservedBytes || passed == available;
     }
@@ -256,8 +262,9 @@ final class StoredBody {
             return Objects.requireNonNull(chunk.data).slice((int) (position - chunk.start), (int) count);
         }
 
+        @SuppressWarnings("NonAtomicVolatileUpdate") // Only the reader's thread writes it.
         void skip(long bytes) {
-            position = position + bytes;
+            position += bytes;
             if (overflowed) {
                 resumeWriter();
             }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.cache;
 
+import java.util.Locale;
 import java.util.Set;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,8 @@ final class StoredResponse {
 
     /** Whether the last attempt to refresh it failed. */
     volatile boolean failing;
-    /** When that was. */
-    volatile long failedNanos;
+    /** When a refresh last failed, or began in the background. */
+    volatile long triedNanos;
 
     StoredResponse(
             int status, HeaderLines headers, Freshness freshness, Variant variant, StoredBody body, long receivedNanos) {
@@ -47,6 +48,7 @@ final class StoredResponse {
         this.variant = variant;
         this.body = body;
         this.receivedNanos = receivedNanos;
+        this.triedNanos = receivedNanos - PoolBreaker.RETRY_NANOS;
     }
 
     /** Whether a response may be stored, and could ever be used (RFC 9111 section 3). */
@@ -55,6 +57,7 @@ final class StoredResponse {
         if (!freshness.shareable()
                 || ABOUT_THE_REQUEST.contains(status)
                 || (!byDefault && Directives.parse(headers.list("Cache-Control")).has("must-understand"))
+                || headers.list("Content-Type").toLowerCase(Locale.ROOT).startsWith("text/event-stream")
                 || headers.has("Trailer")) {
             return false;
         }

@@ -158,6 +158,7 @@ final class StoredSender {
     /** Acts on why the body had nothing to read. Returns whether sending goes on now. */
     private boolean tryContinue(StoredBody.@Nullable State why) {
         if (why == StoredBody.State.FILLING) {
+            client.awaitBody();
             pause();
         } else if (why == StoredBody.State.BROKEN) {
             client.fail(Failure.ANSWER_CUT);

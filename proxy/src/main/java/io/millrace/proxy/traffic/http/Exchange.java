@@ -391,7 +391,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     private void checkIdle() {
-        if (downstream.throttled() && !backend.awaitsHead()) {
+        if ((downstream.throttled() && !backend.awaitsHead()) || (interception != null && interception.awaitsBody())) {
             moved();
         }
         long leftNanos = idleNanos() - quietNanos();

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Progress;
@@ -52,6 +53,7 @@ public final class Interception {
     private @Nullable Fetch fetch;
     private byte @Nullable [] affinityCookie;
     private boolean responding;
+    private boolean awaitsBody;
     private boolean open = true;
 
     Interception(
@@ -118,6 +120,10 @@ public final class Interception {
     public void start(Fetch started, boolean own) {
         if (own) {
             fetch = started;
+        }
+        if (pool.sendProxy() != SendProxy.OFF) {
+            // The socket remembers it from now on. The fetch may connect after the client has left.
+            request.client().localAddress();
         }
         RequestHead unedited = copyOf(request.head());
         started.start(own ? this : null, request.plan().forwarding(), pool, unedited, exchange);
@@ -194,13 +200,20 @@ public final class Interception {
 
     /** Sends the next {@code bytes} of the body in {@code source}, which remains the caller's. */
     public void data(ByteBuf source, int bytes) {
+        awaitsBody = false;
         exchange.moved();
         responder.data(source, bytes);
     }
 
     /** Whether the client has no room for more. If so, {@link Handler#onWritable} follows. */
     public boolean full() {
+        awaitsBody = false;
         return responder.full();
+    }
+
+    /** Suspends the client's idle timeout until the next write. The fetch that brings the body has timeouts of its own. */
+    public void awaitBody() {
+        awaitsBody = true;
     }
 
     /** No more of the body is available for now. */
@@ -231,6 +244,10 @@ public final class Interception {
 
     boolean responding() {
         return responding;
+    }
+
+    boolean awaitsBody() {
+        return awaitsBody;
     }
 
     void onWritable() {

@@ -5,6 +5,7 @@ import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import java.io.UncheckedIOException;
 import java.io.IOException;
 import io.millrace.proxy.testing.Await;
@@ -163,6 +164,56 @@ final class CacheCollapsingIT {
         assertThat(site.requests).hasSize(1);
         site.respond("small", FRESH);
         assertThat(status(site.get("/"))).contains("uri-miss");
+    }
+
+    @Test
+    void aResponseThatHasExpiredOnItsWayIsNotJoinedAndEndsWithoutClients() throws Exception {
+        Held first = begin(0);
+        first.connection().send(CHUNKED.replace(FRESH, CachedSite.EXPIRED) + chunk("old"));
+        clients.get(0).reader().responseHead();
+        clients.remove(0).reset();
+        site.respond("new", FRESH);
+        clients.add(site.begin("/"));
+        assertThat(clients.get(0).reader().responseHead().fields().one("Cache-Status")).doesNotContain("collapsed");
+        Await.until("the backend request ends", () -> first.connection().seenEndingOrNull() != null);
+    }
+
+    @Test
+    void anEventStreamIsNotStoredAndEndsWithItsClient() throws Exception {
+        Held first = begin(0);
+        first.connection().send(CHUNKED.replace(FRESH, FRESH + "Content-Type: text/event-stream; charset=utf-8\r\n"));
+        assertThat(clients.get(0).reader().responseHead().fields().one("Cache-Status")).doesNotContain("stored");
+        clients.remove(0).reset();
+        Await.until("the backend request ends", () -> first.connection().seenEndingOrNull() != null);
+    }
+
+    @Test
+    void nobodyJoinsAResponseThatWasTooLargeLastTime() throws Exception {
+        site.respond(request -> CHUNKED + chunk("x".repeat(200_000)) + chunk(""));
+        site.get("/");
+        site.hold();
+        begin(0).connection().send(CHUNKED + chunk("a"));
+        clients.get(0).reader().responseHead();
+        site.respond("own", FRESH);
+        clients.add(site.begin("/"));
+        assertThat(clients.get(1).reader().responseHead().fields().one("Cache-Status")).doesNotContain("collapsed");
+    }
+
+    @Test
+    @Tag("lab")
+    void aPauseOfTheBackendDoesNotCountAgainstItsClients() throws Exception {
+        site.reload(CachedSite.config("", "pool: app, cache: on, timeouts: { client-idle: 500ms }"));
+        Held first = begin(1);
+        first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + "Content-Length: 2\r\n\r\na");
+        for (RawClient client : clients) {
+            client.reader().responseHead();
+            client.readExactly(1);
+        }
+        assertThat(clients.get(0).silentFor(1000)).isTrue();
+        first.connection().send("b");
+        for (RawClient client : clients) {
+            assertThat(client.readExactly(1)).asString().isEqualTo("b");
+        }
     }
 
     private static boolean hasInput(RawClient client) {

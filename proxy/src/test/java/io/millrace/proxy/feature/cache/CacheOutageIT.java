@@ -5,6 +5,7 @@ import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.RawClient;
 import java.io.UncheckedIOException;
 import java.io.IOException;
 import io.millrace.proxy.testing.Await;
@@ -41,6 +42,37 @@ final class CacheOutageIT {
             site.nextHeld().connection().send(Answers.ok("new", FRESH));
             Await.until("the new response", () -> text(site, "/").equals("new"));
             assertThat(site.requests).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET", "HEAD"})
+    void aResponseIsRefreshedAtMostOnceASecond(String method) throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: { stale-while-revalidate: 1h, stale-if-error: 0s }");
+                RawClient client = site.node.connect()) {
+            site.respond("old", EXPIRED);
+            site.get("/");
+            site.respond(request -> ERROR);
+            long begun = System.nanoTime();
+            for (int i = 0; i < 100; i++) {
+                client.send(method + " / HTTP/1.1\r\nHost: a\r\n\r\n");
+                assertThat(client.response(method).status()).isEqualTo(200);
+            }
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
+            assertThat(site.requests).hasSizeLessThanOrEqualTo((int) seconds + 3);
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void oneBrokenPageDoesNotMakeTheOthersStale() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+            site.respond("old", EXPIRED);
+            site.get("/good");
+            site.get("/broken");
+            site.respond(request -> request.target().equals("/broken") ? ERROR : Answers.ok("new", FRESH));
+            Await.until("six failures", () -> text(site, "/broken").equals("old") && site.requests.size() >= 8);
+            assertThat(site.get("/good").text()).isEqualTo("new");
         }
     }
 

@@ -5,6 +5,9 @@ import static io.millrace.proxy.feature.cache.CachedSite.config;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendConnection;
+import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.Answers;
 import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
@@ -29,6 +32,24 @@ final class CachePoliciesIT {
             site.get("/logo", "X-Ticket: ann");
             assertThat(status(site.get("/logo", "X-Ticket: bob"))).isEqualTo("hit");
             assertThat(site.get("/logo").status()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void aRequestThatOutlivesItsClientStillTellsTheBackendItsAddress() throws Exception {
+        String pool = "name: app, proxy-protocol: v1, limits: { per-endpoint: 1 },";
+        try (CachedSite site = new CachedSite(1, config("", "pool: app, cache: on").replace("name: app,", pool))) {
+            site.backend.script(BackendConnection::ending);
+            try (RawClient first = site.begin("/first")) {
+                BackendConnection busy = site.backend.connection(0);
+                site.begin("/queued").reset();
+                Await.until("the client has left", () -> site.node.meter("millrace.listener.connections.open") == 1);
+                busy.send(Answers.ok("first", FRESH));
+                assertThat(first.response().text()).isEqualTo("first");
+            }
+            BackendConnection late = site.backend.connection(1);
+            Await.until("the queued request", () -> late.received().contains("/queued"));
+            assertThat(late.received()).startsWith("PROXY TCP4 127.0.0.1 ");
         }
     }
 

@@ -83,6 +83,21 @@ final class CacheStoreTest {
     }
 
     @Test
+    void aBodyThatHasOverflowedGivesItsRoomBackWhileItStreams() {
+        StoredBody body = StoredBody.begin(store.memory, -1);
+        StoredBody.Reader reader = body.open(() -> {});
+        for (int i = 0; i < 100; i++) {
+            body.append(Unpooled.wrappedBuffer(new byte[10_000]), 10_000);
+            reader.skip(10_000);
+            assertThat(body.full(() -> {})).isFalse();
+        }
+        assertThat(store.memory.usedBytes()).isLessThanOrEqualTo(64 * 1024);
+        body.finish(StoredBody.State.COMPLETE);
+        reader.close();
+        body.release();
+    }
+
+    @Test
     void oneUrlKeepsItsLatestVariants() {
         for (int i = 0; i < 100; i++) {
             put("a/", new Variant.Scope("route", "pool", false, "x-host:" + i / 2), 10).close();
