@@ -64,6 +64,16 @@ final class Preconditions {
     }
 
     static void requireMemory(Path root, long neededBytes) throws UpgradeFailure {
+        long freeBytes = freeMemoryBytes(root);
+        if (freeBytes < neededBytes) {
+            throw new UpgradeFailure("too little memory for two processes: " + freeBytes / MIB
+                    + " MiB is available, and the successor needs about " + neededBytes / MIB
+                    + " MiB; free some, raise the limit, or restart the node instead");
+        }
+    }
+
+    /** What the machine and every enclosing control group have left. */
+    static long freeMemoryBytes(Path root) {
         long machineKib = KernelFiles.number(root.resolve("proc/meminfo"), "MemAvailable:");
         long freeBytes = machineKib < 0 ? Long.MAX_VALUE : 1024 * machineKib;
         Path groups = root.resolve("sys/fs/cgroup");
@@ -82,10 +92,6 @@ final class Preconditions {
                 freeBytes = Math.min(freeBytes, limit - used);
             }
         }
-        if (freeBytes < neededBytes) {
-            throw new UpgradeFailure("too little memory for two processes: " + freeBytes / MIB
-                    + " MiB is available, and the successor needs about " + neededBytes / MIB
-                    + " MiB; free some, raise the limit, or restart the node instead");
-        }
+        return freeBytes;
     }
 }

@@ -97,6 +97,11 @@ final class SuccessorProcess implements TransferSink {
         channel().send(message);
     }
 
+    @Override
+    public long freeMemoryBytes() {
+        return Preconditions.freeMemoryBytes(Path.of("/"));
+    }
+
     void limitBacklog() throws IOException {
         channel().limitBacklog();
     }

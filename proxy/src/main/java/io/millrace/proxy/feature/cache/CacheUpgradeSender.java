@@ -22,7 +22,8 @@ import java.io.DataOutputStream;
  * Copies the cache to the successor in an upgrade, and then sends the URLs that are invalidated or purged here.
  *
  * <p>Threading: the thread of the upgrade. Limits: the copy ends after {@value #MAX_SECONDS} s, or {@value #MAX_URLS} URLs
- * because each is looked at again while clients wait. The successor fetches the rest from the backends.
+ * because each is looked at again while clients wait. Both processes hold the copied responses until the old one
+ * exits, so they get half of the free memory. The successor fetches the rest from the backends.
  */
 @NullMarked
 final class CacheUpgradeSender {
@@ -66,12 +67,16 @@ final class CacheUpgradeSender {
     void copy(TransferSink successor, LongSupplier clock) throws IOException {
         long deadlineNanos = clock.getAsLong() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
         BooleanSupplier inTime = () -> clock.getAsLong() - deadlineNanos < 0;
+        long roomBytes = successor.freeMemoryBytes() / 2;
         for (Map.Entry<String, List<StoredResponse>> entry : store.all()) {
-            if (copied.size() == MAX_URLS || !inTime.getAsBoolean()) {
+            List<StoredResponse> variants = entry.getValue();
+            for (StoredResponse each : variants) {
+                roomBytes -= each.indexBytes(entry.getKey()) + each.body.length();
+            }
+            if (copied.size() == MAX_URLS || roomBytes < 0 || !inTime.getAsBoolean()) {
                 LOG.warn("upgrade: the cache is too large to copy in full; the successor gets {} URLs", copied.size());
                 break;
             }
-            List<StoredResponse> variants = entry.getValue();
             copied.add(new CopiedUrl(entry.getKey(), variants.get(0).receivedNanos));
             for (int i = variants.size() - 1; i >= 0; i--) {
                 send(successor, entry.getKey(), variants.get(i), inTime);

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.transfer.TransferSink;
 import org.junit.jupiter.api.Test;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.util.Set;
@@ -103,6 +104,26 @@ class CacheTransferTest {
 
         assertThat(messageBytes).hasSize(CacheUpgradeSender.MAX_SECONDS + 1);
         assertThat(copiedUrls()).isEmpty();
+    }
+
+    @Test
+    void theCopyTakesAtMostHalfOfTheFreeMemory() throws Exception {
+        List.of("a/1", "a/2", "a/3").forEach(url -> put(url, "route", "en", 1_000_000));
+        TransferSink shortOfMemory = new TransferSink() {
+            @Override
+            public void send(TransferMessage message) throws IOException {
+                deliver(message);
+            }
+
+            @Override
+            public long freeMemoryBytes() {
+                return 5_000_000;
+            }
+        };
+
+        sender.copy(shortOfMemory, () -> 0);
+
+        assertThat(copiedUrls()).hasSize(2);
     }
 
     @Test
