@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.proxy.control.decision.Decisions;
+import java.util.ArrayList;
 import io.millrace.proxy.control.admin.Scoped;
 import org.slf4j.Logger;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
@@ -48,10 +50,10 @@ final class PurgeRoute {
                 "Remove the cached responses whose URL has a prefix",
                 PurgeRequest.class,
                 PurgeResult.class,
-                call -> purge(node.part(NodeCache.class), call));
+                call -> purge(node.part(NodeCache.class), node.decisions().store(), call));
     }
 
-    private static Answer purge(NodeCache cache, Call call) throws Problem {
+    private static Answer purge(NodeCache cache, Decisions decisions, Call call) throws Problem {
         PurgeRequest request = call.body(PurgeRequest.class);
         if (request == null || request.prefix() == null) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "no prefix (expected: the start of a URL, or / for everything)");
@@ -70,7 +72,13 @@ final class PurgeRoute {
             throw new Problem(HttpResponseStatus.CONFLICT, refused.getMessage());
         }
         LOG.info("admin: purged {} from the cache, responses removed: {}, by {}", prefix, purged.removed(), origin);
-        List<String> warnings = cache.activeStore() == null ? List.of("no route of this node has a cache") : List.of();
+        List<String> warnings = new ArrayList<>();
+        if (cache.activeStore() == null) {
+            warnings.add("no route of this node has a cache");
+        }
+        if (request.scope() == null && decisions.inCluster() && decisions.defaultScope() == OverrideScope.NODE) {
+            warnings.add("the other nodes keep their responses; use --scope cluster to purge them too");
+        }
         return Scoped.respond(purged.delivery(), new PurgeResult(prefix.toString(), purged.removed(), warnings));
     }
 }

@@ -186,6 +186,19 @@ class CacheOperationsIT {
     }
 
     @Test
+    void aPurgeThatStaysOnOneNodeOfAClusterByDefaultWarns() throws Exception {
+        String peer = "127.0.0.1:" + ReservedPort.next();
+        AdminNode node = start("n0", "cluster: { bind: %s, peers: [ %s ], ready-within: 1s }".formatted(peer, peer));
+
+        assertThat(node.change("/cache/purge", "{\"prefix\": \"/\"}").at("/warnings/0").asText())
+                .contains("other nodes keep their responses", "--scope cluster");
+        for (String scope : List.of("node", "cluster")) {
+            JsonNode purged = node.change("/cache/purge", "{\"prefix\": \"/\", \"scope\": \"" + scope + "\"}");
+            assertThat(purged.at("/warnings")).as(scope).isEmpty();
+        }
+    }
+
+    @Test
     void entriesSurviveAnUpgradeUnlessTheyAreRemovedMeanwhile() throws Exception {
         try (UpgradedNode upgraded = new UpgradedNode(directory, config("n0", ""))) {
             Node old = upgraded.node();
