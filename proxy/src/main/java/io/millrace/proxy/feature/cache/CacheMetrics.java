@@ -40,7 +40,7 @@ final class CacheMetrics {
         metrics.gauge("millrace.cache.entries", "Responses in the cache", none, counters.entries, LongAdder::sum);
         metrics.gauge("millrace.cache.bytes", "Memory used by the cache", none, store.memory, CacheMemory::usedBytes);
         metrics.gauge(
-                "millrace.cache.size", "Limit on the cache's memory, in bytes", none, store.memory, CacheMemory::limitBytes);
+                "millrace.cache.limit.bytes", "Limit on the cache's memory", none, store.memory, CacheMemory::limitBytes);
         metrics.counter("millrace.cache.evictions", "Responses evicted to make room", none, counters.evictions);
         metrics.counter(
                 "millrace.cache.served.bytes",
