@@ -15,6 +15,8 @@ class IdleConnectionsBenchTest {
     @Test
     void connectionsThatHaveServedARequestRestInLittleMemory() throws InterruptedException {
         try (IdleConnectionsBench bench = new IdleConnectionsBench()) {
+            // The first connections also pay for what is loaded once.
+            bench.open(1_000);
             long bytes = bench.open(CONNECTIONS);
 
             assertThat(bench.ended()).isZero();
