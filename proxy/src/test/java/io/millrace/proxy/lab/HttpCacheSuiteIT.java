@@ -2,6 +2,8 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.TestNode;
 import java.nio.file.Files;
@@ -19,7 +21,24 @@ final class HttpCacheSuiteIT {
     private static final int MIN_REQUIRED_PASSED = 145;
 
     /** The required tests that may fail, each with its reason. */
-    private static final Map<String, String> KNOWN_FAILURES = Map.ofEntries();
+    private static final Map<String, String> KNOWN_FAILURES = Stream.of(
+                    known(
+                            "the suite takes the 502 for a cached response",
+                            "stale-close-must-revalidate",
+                            "stale-close-proxy-revalidate",
+                            "stale-close-no-cache",
+                            "stale-close-s-maxage=2"),
+                    known(
+                            "a response that sets a cookie is never stored",
+                            "headers-store-Set-Cookie",
+                            "headers-store-Set-Cookie2",
+                            "304-etag-update-response-Set-Cookie",
+                            "304-etag-update-response-Set-Cookie2"),
+                    known("an unknown transfer coding is refused", "headers-store-Transfer-Encoding"),
+                    known("a 400 judges one request and is never stored", "status-400-stale"),
+                    known("an Age that is a list counts as very old", "age-parse-prefix"))
+            .flatMap(reason -> reason)
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 
     /**
      * Prints an {@link Outcome} for each test. As in the suite's own tables, dependencies must pass too. The suite's
@@ -41,6 +60,10 @@ final class HttpCacheSuiteIT {
 
     /** The result of one test of the suite. The failure is empty if it passed. */
     record Outcome(String id, String kind, String failure) {}
+
+    private static Stream<Map.Entry<String, String>> known(String reason, String... tests) {
+        return Stream.of(tests).map(test -> Map.entry(test, reason));
+    }
 
     @Test
     void onlyKnownRequiredTestsFail() throws Exception {

@@ -32,7 +32,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     /** A backend that takes longer counts as failing for a request that a stale response can serve. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final String HIT = Freshness.CACHE_NAME + "; hit";
+    private static final String HIT = RouteCache.NAME + "; hit";
     private static final String IF_ERROR = "; detail=stale-if-error";
 
     private final RouteCache route;
@@ -83,7 +83,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         String reason = stored != null
                 ? (stored.leftNanos(config, nowNanos) > 0 ? "request" : "stale")
                 : (variants.isEmpty() ? "uri-miss" : "vary-miss");
-        forwarded = Freshness.CACHE_NAME + "; fwd=" + reason;
+        forwarded = RouteCache.NAME + "; fwd=" + reason;
         if (request.control().has("only-if-cached")) {
             count(CacheOutcome.MISS);
             client.respond(RouteCache.NOT_STORED);
@@ -235,7 +235,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         if (opened != null && result instanceof Fill.Arrived arrived) {
             int status = arrived.backendStatus();
             CacheOutcome outcome = status == 304 ? CacheOutcome.REVALIDATED : CacheOutcome.MISS;
-            serve(opened, arrived.response(), outcome, forwarded(status), arrived.stored() ? "; stored" : "");
+            String suffix = arrived.stored() ? "; stored" : "";
+            serve(opened, outcome, forwarded(status) + ttl(arrived.response()) + suffix, arrived.age());
         } else if (tryCoverError(result)) {
             return;
         } else if (result instanceof Fill.Failed failed) {
@@ -285,27 +286,27 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private boolean tryServe(StoredResponse response, CacheOutcome outcome, String cacheStatus, String suffix) {
         StoredSender opened = StoredSender.open(client, response);
         if (opened != null) {
-            serve(opened, response, outcome, cacheStatus, suffix);
+            long age = TimeUnit.NANOSECONDS.toSeconds(response.ageNanos(client.worker().nowNanos()));
+            serve(opened, outcome, cacheStatus + ttl(response) + suffix, Long.toString(age));
         }
         return opened != null;
     }
 
-    private void serve(StoredSender opened, StoredResponse response, CacheOutcome outcome, String cacheStatus, String suffix) {
-        long nowNanos = client.worker().nowNanos();
+    private void serve(StoredSender opened, CacheOutcome outcome, String cacheStatus, @Nullable String age) {
         sender = opened;
         count(outcome);
         if (outcome == CacheOutcome.STALE_ON_ERROR) {
             pool.counters().cacheStaleOnError().increment();
-            breaker().onServedStale(nowNanos);
+            breaker().onServedStale(client.worker().nowNanos());
         }
         if (outcome != CacheOutcome.MISS && outcome != CacheOutcome.REVALIDATED) {
             pool.counters().cacheServed().increment();
         }
-        long ttlSeconds = Math.floorDiv(response.leftNanos(config, nowNanos), TimeUnit.SECONDS.toNanos(1));
-        opened.start(
-                cacheStatus + "; ttl=" + ttlSeconds + suffix,
-                nowNanos,
-                outcome == CacheOutcome.MISS ? null : store.counters.servedBytes);
+        opened.start(cacheStatus, age, outcome == CacheOutcome.MISS ? null : store.counters.servedBytes);
+    }
+
+    private String ttl(StoredResponse response) {
+        return "; ttl=" + Math.floorDiv(response.leftNanos(config, client.worker().nowNanos()), TimeUnit.SECONDS.toNanos(1));
     }
 
     private void fail(Failure failure) {

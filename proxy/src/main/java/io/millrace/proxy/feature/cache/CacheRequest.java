@@ -29,7 +29,6 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     }
 
     static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
-    static final HeaderName SURROGATE_CAPABILITY = HeaderName.of("Surrogate-Capability");
 
     private static final HeaderName COOKIE = HeaderName.of("Cookie");
     private static final HeaderName X_FORWARDED = HeaderName.of("X-Forwarded-");

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.cache;
 
+import java.util.function.BooleanSupplier;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -127,10 +128,10 @@ final class CacheStore {
     /**
      * Stores a response with a complete body, to which the caller has a reference.
      *
-     * @param version of the URL before the request was sent; a response from before a purge is not stored
+     * @param outdated whether the URL has been invalidated or purged since the request was sent
      */
-    void put(String url, StoredResponse response, long version) {
-        if (version(url) != version || !memory.tryReserve(response.indexBytes(url))) {
+    void put(String url, StoredResponse response, BooleanSupplier outdated) {
+        if (outdated.getAsBoolean() || !memory.tryReserve(response.indexBytes(url))) {
             return;
         }
         response.body.retain();
@@ -147,7 +148,7 @@ final class CacheStore {
             return new Resource(List.copyOf(kept));
         });
         // A purge that began meanwhile may have missed it.
-        if (version(url) != version) {
+        if (outdated.getAsBoolean()) {
             remove(url, response::equals);
         }
         resizeLater();
@@ -168,12 +169,14 @@ final class CacheStore {
     /** Removes all variants of a URL, also those that are being fetched. */
     void invalidate(String url) {
         invalidations.incrementAndGet(stripe(url));
+        fills.outdate(url);
         remove(url, each -> true);
     }
 
-    /** Removes all variants of some URLs, and returns how many. No fetch that is under way is stored. Not on a worker. */
+    /** Removes all variants of some URLs, also those that are being fetched, and returns how many. Not on a worker. */
     long purge(Predicate<String> urls) {
         purges.incrementAndGet();
+        fills.outdateAll(urls);
         return removeAll((url, response) -> urls.test(url));
     }
 

@@ -61,7 +61,7 @@ final class CacheUpgradeReceiver {
     private void end(CacheTransfer.EntryHead head, StoredBody body, CacheStore store) {
         body.finish(missingBytes == 0 ? StoredBody.State.COMPLETE : StoredBody.State.BROKEN);
         if (missingBytes == 0) {
-            store.put(head.url(), head.with(body), store.version(head.url()));
+            store.put(head.url(), head.with(body), () -> false);
         }
         body.release();
     }

@@ -11,20 +11,18 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Directives(Map<String, String> byName) {
 
-    static final Directives NONE = new Directives(Map.of());
+    private static final Directives NONE = new Directives(Map.of());
     static final long ABSENT = -1;
 
     /** Larger numbers of seconds count as this (RFC 9111 section 1.2.2). */
     static final long MAX_SECONDS = 1L << 31;
 
     static Directives parse(String header) {
-        return header.isEmpty() ? NONE : of(split(header));
-    }
-
-    /** Each item is a name, or a name and a value with "=" between them. */
-    static Directives of(List<String> items) {
+        if (header.isEmpty()) {
+            return NONE;
+        }
         Map<String, String> byName = new HashMap<>();
-        for (String item : items) {
+        for (String item : split(header)) {
             int equals = item.indexOf('=');
             String name = equals < 0 ? item : item.substring(0, equals);
             String value = equals < 0 ? "" : item.substring(equals + 1).strip();

@@ -37,9 +37,10 @@ final class Fill implements Fetch.Listener {
     /**
      * A response that is in the cache's memory.
      *
+     * @param age the backend's Age header, which the client that asked gets as it is
      * @param stored false for a confirmed response whose new headers are only for the client that asked
      */
-    record Arrived(StoredResponse response, int backendStatus, boolean stored) implements Result {}
+    record Arrived(StoredResponse response, int backendStatus, @Nullable String age, boolean stored) implements Result {}
 
     /** A response that is only for the client that asked. */
     record Unshared(int backendStatus) implements Result {}
@@ -69,10 +70,10 @@ final class Fill implements Fetch.Listener {
     private final CacheRequest request;
     private final Fills.Key key;
     private final Worker worker;
-    private final long version;
     private final long begunNanos;
     private final Runnable resumeLater = this::resumeLater;
 
+    private volatile Fills.@Nullable Watch watch;
     private @Nullable Fetch fetch;
     private @Nullable Owner owner;
     /** The stored response that it refreshes. It has a reference to the body until the head has come. */
@@ -97,7 +98,6 @@ final class Fill implements Fetch.Listener {
         this.request = request;
         this.key = key;
         this.worker = worker;
-        this.version = store.version(request.url());
         this.begunNanos = worker.nowNanos();
     }
 
@@ -113,6 +113,7 @@ final class Fill implements Fetch.Listener {
      */
     void start(Interception client, @Nullable Owner waiting, @Nullable StoredResponse refreshed, boolean whole) {
         owner = waiting;
+        watch = store.fills.watch(request.url());
         fetch = client.newFetch(this);
         RequestHead head = fetch.head();
         for (int field = 0; whole && field < head.fieldCount(); field++) {
@@ -126,8 +127,10 @@ final class Fill implements Fetch.Listener {
             old = refreshed;
             addValidator(head, Conditions.IF_NONE_MATCH, refreshed.etag);
             addValidator(head, Conditions.IF_MODIFIED_SINCE, refreshed.lastModified);
+            if (refreshed.coversError(route.config, begunNanos)) {
+                fetch.skipConnectRetry();
+            }
         }
-        head.add(CacheRequest.SURROGATE_CAPABILITY, Freshness.CACHE_NAME + "=\"Surrogate/1.0\"");
         client.start(fetch, waiting != null);
     }
 
@@ -144,6 +147,11 @@ final class Fill implements Fetch.Listener {
         }
     }
 
+    private boolean outdated() {
+        Fills.Watch current = watch;
+        return current != null && current.outdated();
+    }
+
     private static void addValidator(RequestHead head, HeaderName name, @Nullable String value) {
         if (value != null) {
             head.add(name, value);
@@ -158,7 +166,7 @@ final class Fill implements Fetch.Listener {
      */
     synchronized boolean join(Consumer<Result> waiter, long nowNanos) {
         boolean expired = result instanceof Arrived arrived && arrived.response().leftNanos(route.config, nowNanos) <= 0;
-        if (over || expired || store.version(request.url()) != version) {
+        if (over || expired || outdated()) {
             store.fills.withdraw(key, this);
             superseded = true;
             worker.tryExecute(this::endIfUnwanted);
@@ -260,7 +268,7 @@ final class Fill implements Fetch.Listener {
 
     /** A stale response goes once the backend has something else for its URL. A client cannot remove a fresh one. */
     private void removeOutdated(StoredResponse outdated, int status) {
-        if (status < 500 && status != 429 && outdated.leftNanos(route.config, worker.nowNanos()) <= 0) {
+        if (status < 500 && status != 400 && status != 429 && outdated.leftNanos(route.config, worker.nowNanos()) <= 0) {
             store.remove(request.url(), outdated::equals);
         }
     }
@@ -275,7 +283,7 @@ final class Fill implements Fetch.Listener {
             return false;
         }
         arriving = new StoredResponse(status, headers, freshness, variant, body, worker.nowNanos());
-        share(new Arrived(arriving, status, true));
+        share(new Arrived(arriving, status, headers.value("Age"), true));
         return true;
     }
 
@@ -301,7 +309,7 @@ final class Fill implements Fetch.Listener {
             store.fills.markUnshared(request, worker.nowNanos());
             removeOutdated(confirmed, 304);
         }
-        share(new Arrived(updated, 304, stored));
+        share(new Arrived(updated, 304, headers.value("Age"), stored));
         end(StoredBody.State.COMPLETE);
     }
 
@@ -332,7 +340,7 @@ final class Fill implements Fetch.Listener {
         if (route.config.lifetimeNanos(complete.freshness) > 0) {
             store.fills.unmark(request);
         }
-        store.put(request.url(), complete, version);
+        store.put(request.url(), complete, this::outdated);
     }
 
     private void share(Arrived arrived) {
@@ -418,6 +426,9 @@ final class Fill implements Fetch.Listener {
             old = null;
         }
         store.fills.withdraw(key, this);
+        if (watch != null) {
+            store.fills.unwatch(request.url(), watch);
+        }
         synchronized (this) {
             over = true;
             if (inBackground) {

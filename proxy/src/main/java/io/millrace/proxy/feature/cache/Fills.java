@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.cache;
 
+import java.util.function.Predicate;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,22 @@ final class Fills {
     /** The requests that one fill is expected to serve. {@code values} are those of the Vary that was seen last. */
     record Key(String url, Variant.Scope scope, List<String> values) {}
 
+    /** Tells the fills of a URL whether it has been invalidated or purged since they were sent. */
+    static final class Watch {
+
+        private volatile boolean outdated;
+        /** Guarded by its place in the map. */
+        private int fills;
+
+        boolean outdated() {
+            return outdated;
+        }
+    }
+
     final Semaphore background = new Semaphore(MAX_BACKGROUND);
 
     private final Map<Key, Fill> joinable = new ConcurrentHashMap<>();
+    private final Map<String, Watch> watches = new ConcurrentHashMap<>();
     private final Map<String, PoolBreaker> breakers = new ConcurrentHashMap<>();
 
     /** Each has a request's hash above the second at which it was set. A wrong or lost mark only changes who waits. */
@@ -48,6 +62,31 @@ final class Fills {
     @Nullable
     Fill find(Key key) {
         return joinable.get(key);
+    }
+
+    /** {@link #unwatch} must follow. */
+    Watch watch(String url) {
+        return watches.compute(url, (unused, known) -> {
+            Watch watch = known == null ? new Watch() : known;
+            watch.fills++;
+            return watch;
+        });
+    }
+
+    void unwatch(String url, Watch watch) {
+        watches.computeIfPresent(url, (unused, known) -> known.equals(watch) && --known.fills == 0 ? null : known);
+    }
+
+    /** Keeps the fills of this URL that are under way from being stored or joined. */
+    void outdate(String url) {
+        watches.computeIfPresent(url, (unused, known) -> {
+            known.outdated = true;
+            return null;
+        });
+    }
+
+    void outdateAll(Predicate<String> urls) {
+        watches.keySet().stream().filter(urls).forEach(this::outdate);
     }
 
     /** Notes that the response to such a request cannot be shared, so that the next ones do not queue behind each other. */

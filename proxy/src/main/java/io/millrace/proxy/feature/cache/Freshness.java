@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.cache;
 
 import org.jspecify.annotations.Nullable;
-import java.util.List;
 import io.millrace.proxy.traffic.wire.DateText;
 import org.jspecify.annotations.NullMarked;
 import java.time.Instant;
@@ -21,24 +20,17 @@ import static io.millrace.proxy.feature.cache.Directives.ABSENT;
 @NullMarked
 record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, long whileRevalidate, long ifError) {
 
-    /** The name of this cache in Cache-Status, Surrogate-Capability and Surrogate-Control. */
-    static final String CACHE_NAME = "millrace";
-
     /** @param delaySeconds the time from the request to the response's head */
     static Freshness of(HeaderLines headers, Instant now, long delaySeconds) {
         Directives control = Directives.parse(headers.list("Cache-Control"));
-        List<String> surrogateItems = Directives.split(headers.list("Surrogate-Control"));
-        Directives targeted = surrogate(surrogateItems, CACHE_NAME);
-        Directives surrogate = targeted.byName().isEmpty() ? surrogate(surrogateItems, "") : targeted;
         boolean shareable = !control.has("private")
-                && (!control.has("no-store") || targeted.has("max-age"))
-                && !surrogate.has("no-store")
+                && !control.has("no-store")
                 && !headers.has("Set-Cookie")
                 && !headers.has("Set-Cookie2");
 
         Instant sent = DateText.parse(headers.list("Date"), now);
         long date = (sent == null ? now : sent).getEpochSecond();
-        long lifetime = surrogate.has("max-age") ? surrogate.seconds("max-age") : lifetime(control, headers, date, now);
+        long lifetime = lifetime(control, headers, date, now);
         long age = age(headers.value("Age"));
         if (lifetime != ABSENT) {
             age = Math.min(Directives.MAX_SECONDS, Math.max(now.getEpochSecond() - date, age + delaySeconds));
@@ -50,16 +42,6 @@ record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, l
                 age,
                 staleSeconds(control, "stale-while-revalidate"),
                 staleSeconds(control, "stale-if-error"));
-    }
-
-    /** The directives of Surrogate-Control for one target; the empty one stands for all caches. */
-    private static Directives surrogate(List<String> items, String target) {
-        return Directives.of(items.stream()
-                .map(item -> (item + ";").split(";", -1))
-                .filter(parts -> parts[1].strip().equalsIgnoreCase(target))
-                // What follows a plus is a time to keep the stale response.
-                .map(parts -> parts[0].split("\\+", -1)[0])
-                .toList());
     }
 
     private static long lifetime(Directives control, HeaderLines headers, long date, Instant now) {

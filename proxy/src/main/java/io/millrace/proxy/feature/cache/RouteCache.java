@@ -26,6 +26,9 @@ import java.net.URISyntaxException;
 @NullMarked
 final class RouteCache implements Interceptor, ResponseFilter {
 
+    /** The name of this cache in Cache-Status. */
+    static final String NAME = "millrace";
+
     static final HeaderName CACHE_STATUS = HeaderName.of("Cache-Status");
 
     /** For {@code only-if-cached} (RFC 9111 section 5.2.1.7). */
@@ -83,7 +86,7 @@ final class RouteCache implements Interceptor, ResponseFilter {
             return;
         }
         RequestHead head = request.head();
-        response.addHeader(CACHE_STATUS, Freshness.CACHE_NAME + (isLookup(head.method()) ? "; fwd=bypass" : "; fwd=method"));
+        response.addHeader(CACHE_STATUS, NAME + (isLookup(head.method()) ? "; fwd=bypass" : "; fwd=method"));
         // RFC 9111 section 4.4
         if (!head.method().safe() && response.status() < 400) {
             String url = CacheRequest.url(head);

@@ -12,7 +12,6 @@ import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.traffic.http.HttpDate;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.Interception;
 import io.netty.buffer.ByteBuf;
@@ -62,9 +61,10 @@ final class StoredSender {
     /**
      * Sends the response, or what the client's conditions and range leave of it.
      *
+     * @param age the value of Age; null for none
      * @param bytesCounter counts the body; null if the backend has sent it for this client
      */
-    void start(String cacheStatus, long nowNanos, @Nullable LongAdder bytesCounter) {
+    void start(String cacheStatus, @Nullable String age, @Nullable LongAdder bytesCounter) {
         servedBytes = bytesCounter;
         RequestHead request = client.forwarded();
         long length = response.body.length();
@@ -74,8 +74,8 @@ final class StoredSender {
         long sentLength = range == null ? length : range.length();
 
         String last = (sentLength < 0 || notModified ? "" : "Content-Length: " + sentLength + "\r\n")
-                + "Age: " + TimeUnit.NANOSECONDS.toSeconds(response.ageNanos(nowNanos))
-                + "\r\nCache-Status: " + cacheStatus + "\r\n\r\n";
+                + (age == null ? "" : "Age: " + age + "\r\n")
+                + "Cache-Status: " + cacheStatus + "\r\n\r\n";
         // A 416 with the stored headers could be cached by the client in place of the response.
         byte[] headers = status == 416 ? ("Date: " + HttpDate.now() + "\r\n").getBytes(ISO_8859_1) : response.headers;
         ResponseHead head = client.parseHead(status == 200 ? OK : statusLine(status), headers, last.getBytes(ISO_8859_1));

@@ -59,6 +59,7 @@ final class BackendCall {
     private @Nullable Pool pool;
     private @Nullable UpstreamStream upstream;
     private boolean upgradeRequested;
+    private boolean retriesConnects = true;
 
     BackendCall(
             HttpWorker http,
@@ -134,6 +135,15 @@ final class BackendCall {
         recorder.pool(current);
         bond.end();
         search.usePool(current, readAffinity(current, request.head(), worker.nowNanos()));
+    }
+
+    void skipConnectRetry() {
+        retriesConnects = false;
+    }
+
+    /** Whether the request may wait for an endpoint that is restarting. */
+    boolean retriesConnects() {
+        return retriesConnects;
     }
 
     /** Whether the request waits for an endpoint below its limit. */

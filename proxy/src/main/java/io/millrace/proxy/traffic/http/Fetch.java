@@ -83,6 +83,11 @@ public final class Fetch {
         return head;
     }
 
+    /** Fails at once where a request would wait for a restarting endpoint. Call it before the fetch starts. */
+    public void skipConnectRetry() {
+        exchange.backend().skipConnectRetry();
+    }
+
     void start(@Nullable Interception waiting, Forwarding route, Pool pool, RequestHead unedited, Exchange of) {
         client = waiting;
         running().fetches.add(this);

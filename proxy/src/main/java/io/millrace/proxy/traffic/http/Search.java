@@ -304,7 +304,7 @@ final class Search implements EndpointSlot.Waiter {
 
     private void waitForRestartOrFail(long nowNanos) {
         passage.end();
-        if (retry == null) {
+        if (retry == null && exchange.retriesConnects()) {
             retry = ConnectRetry.begin(worker, pool, tried, leftNanos(nowNanos), () -> {
                 tried = null;
                 attempt(worker.nowNanos());

@@ -5,6 +5,7 @@ import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import java.io.UncheckedIOException;
 import java.io.IOException;
@@ -140,6 +141,20 @@ final class CacheCollapsingIT {
         first.connection().send(Answers.ok("old", FRESH));
         assertThat(clients.get(0).response().text()).isEqualTo("old");
         assertThat(site.get("/").text()).isEqualTo("new");
+    }
+
+    @Test
+    void changesToOtherUrlsLeaveAFillAlone() throws Exception {
+        Held first = begin(0);
+        site.respond("changed", "");
+        // A URL whose hash code ends like that of the fill's.
+        site.node.exchange("DELETE /%s HTTP/1.1\r\nHost: a\r\n\r\n".formatted(IntStream.range(0, 1 << 20)
+                .filter(i -> ((("a/" + i).hashCode() ^ "a/".hashCode()) & 1023) == 0)
+                .findFirst()
+                .orElseThrow()));
+        first.connection().send(Answers.ok("old", FRESH + "Age: 5\r\n"));
+        assertThat(clients.get(0).response().fields().one("Age")).isEqualTo("5");
+        assertThat(site.get("/").text()).isEqualTo("old");
     }
 
     @Test

@@ -157,6 +157,18 @@ final class CacheOutageIT {
     }
 
     @Test
+    void aStaleResponseDoesNotWaitForARestart() throws Exception {
+        String config = CachedSite.config("", "pool: app, cache: on").replace("name: app,", "name: app, connect-retry: { window: 1m },");
+        try (CachedSite site = new CachedSite(1, config)) {
+            site.respond("old", EXPIRED + "Connection: close\r\n");
+            site.get("/");
+            site.backend.refuse();
+            assertThat(site.get("/").text()).isEqualTo("old");
+            assertThat(site.node.meter("millrace.pool.connects.waiting")).isZero();
+        }
+    }
+
+    @Test
     void aPageThatIsGoneIsNotServedInALaterOutage() throws Exception {
         try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
             site.respond("old", EXPIRED);

@@ -2,23 +2,23 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.net.transfer.TransferSink;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.ExpectedLog;
-import java.util.Set;
-import java.util.List;
-import java.util.ArrayList;
 import io.millrace.proxy.net.transfer.TransferMessage;
-import java.io.IOException;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.testing.CleanState;
-import java.util.concurrent.TimeUnit;
-import java.util.Random;
+import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(CleanState.class)
@@ -56,7 +56,7 @@ class CacheTransferTest {
                 new HeaderLines(List.of(new HeaderLines.Line("ETag", "\"é: 1\""), new HeaderLines.Line("Empty", "")));
         Variant variant = new Variant(
                 new Variant.Scope(route, "app", true, "x-host:b\n"), List.of(HeaderName.of("Lang")), List.of(language));
-        old.put(url, new StoredResponse(203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, length), old.version(url));
+        old.put(url, new StoredResponse(203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, length), () -> false);
         body.release();
     }
 

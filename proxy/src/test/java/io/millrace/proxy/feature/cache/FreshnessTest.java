@@ -35,23 +35,9 @@ final class FreshnessTest {
             Cache-Control: max-age=60~Age: 1.5                       | 60         | 2147483648
             Expires: AT 00:02:00 GMT~Date: AT 00:00:30 GMT           | 90         | 30
             Expires: 0                                               | 0          | 2
-            Cache-Control: max-age=60~Surrogate-Control: max-age=9+5 | 9          | 2
-            Surrogate-Control: max-age=9;other                       | -1         | 0
-            Surrogate-Control: max-age=9, max-age=8;millrace         | 8          | 2
             """)
     void findsLifetimeAndAge(String lines, long lifetime, long age) {
         assertThat(of(lines)).extracting(Freshness::lifetime, Freshness::age).containsExactly(lifetime, age);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            Cache-Control: no-store~Surrogate-Control: max-age=9          | false
-            Cache-Control: no-store~Surrogate-Control: max-age=9;millrace | true
-            Cache-Control: private~Surrogate-Control: max-age=9;millrace  | false
-            Cache-Control: max-age=9~Surrogate-Control: no-store          | false
-            """)
-    void onlyADirectiveForThisCacheOverridesNoStore(String lines, boolean shareable) {
-        assertThat(of(lines).shareable()).isEqualTo(shareable);
     }
 
     @Test
@@ -77,7 +63,7 @@ final class FreshnessTest {
         for (long seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             String noise = text(random, "max-age=09\"\\,;+ \u00ff", random.nextInt(24));
-            Freshness freshness = of("Surrogate-Control: " + noise + "~Age: " + noise + "~Expires: " + noise
+            Freshness freshness = of("Age: " + noise + "~Expires: " + noise
                     + "~Cache-Control: " + noise + "~Cache-Control: private");
             assertThat(freshness.shareable()).as("seed %d", seed).isFalse();
         }
