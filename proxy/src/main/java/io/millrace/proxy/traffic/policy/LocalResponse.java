@@ -110,16 +110,6 @@ public final class LocalResponse implements Decision {
         return shared;
     }
 
-    /** Frees the body of a response that is not returned after all. */
-    public void discard() {
-        if (shared != null) {
-            shared.release();
-        }
-        if (source != null) {
-            source.close();
-        }
-    }
-
     /** The body if it is streamed. */
     public @Nullable BodySource source() {
         return source;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
+import io.millrace.proxy.traffic.policy.ByteRange;
 import java.util.concurrent.RejectedExecutionException;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.traffic.policy.FileSink;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
+import io.millrace.proxy.traffic.policy.ByteRange;
 import java.io.IOException;
 import io.millrace.proxy.net.loop.WallClock;
 import java.util.Objects;

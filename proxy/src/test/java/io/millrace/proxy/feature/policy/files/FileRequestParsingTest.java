@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.traffic.policy.ByteRange;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
