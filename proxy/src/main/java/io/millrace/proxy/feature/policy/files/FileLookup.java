@@ -171,7 +171,9 @@ final class FileLookup {
             if (!inMemory) {
                 file.check(true);
             }
-            result.add(new FileVariant(entry, coding, config.precompressed(), content, small ? null : file));
+            FileSnapshot snapshot =
+                    content != null && size >= FileBody.MIN_SENDFILE_BYTES ? FileSnapshot.of(content) : null;
+            result.add(new FileVariant(entry, coding, config.precompressed(), content, snapshot, small ? null : file));
             kept = !small;
             return true;
         } finally {

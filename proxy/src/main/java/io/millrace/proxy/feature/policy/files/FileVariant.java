@@ -47,7 +47,7 @@ final class FileVariant {
     private @Nullable FileVariant successor;
 
     /**
-     * Ownership: takes {@code content} and {@code file}.
+     * Ownership: takes {@code content}, {@code snapshot} and {@code file}.
      *
      * @param varies whether another client may get another coding
      */
@@ -56,6 +56,7 @@ final class FileVariant {
             @Nullable ContentCoding coding,
             boolean varies,
             @Nullable ByteBuf content,
+            @Nullable FileSnapshot snapshot,
             @Nullable OpenFile file) {
         this.version = FileVersion.of(
                 entry.attributes().lastModifiedTime().toInstant(),
@@ -68,7 +69,7 @@ final class FileVariant {
         this.varies = varies;
         this.content = content;
         this.file = file;
-        this.snapshot = content != null && size() >= FileBody.MIN_SENDFILE_BYTES ? FileSnapshot.of(content) : null;
+        this.snapshot = snapshot;
     }
 
     @Nullable
@@ -92,7 +93,8 @@ final class FileVariant {
     /** Whether a download that starts now would read a file that has changed. */
     boolean isStale() {
         try {
-            if (file != null && content == null) {
+            boolean inMemory = snapshot != null || (content != null && size() < FileBody.MIN_SENDFILE_BYTES);
+            if (file != null && !inMemory) {
                 file.check(true);
             }
             return false;

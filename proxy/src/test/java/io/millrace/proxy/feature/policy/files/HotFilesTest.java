@@ -115,6 +115,23 @@ final class HotFilesTest {
     }
 
     @Test
+    void aHotFileWithoutASnapshotIsStaleAfterAWrite() throws IOException {
+        int size = FileBody.MIN_SENDFILE_BYTES;
+        Path path = Files.write(root.resolve("a"), new byte[size]);
+        DocumentRoot.Entry entry = DocumentRoot.resolve(root, false).find(path.getFileName(), "a");
+        OpenFile file = OpenFile.forDownloads(entry, new FileThreads(4));
+        FileVariant variant =
+                new FileVariant(entry, null, false, file.read(0, size, true, worker.allocator()), null, file);
+        try {
+            assertThat(variant.isStale()).isFalse();
+            Files.write(path, new byte[size + 1]);
+            assertThat(variant.isStale()).isTrue();
+        } finally {
+            variant.release();
+        }
+    }
+
+    @Test
     void largeFilesAreReadWhenHotAndOnlyUpToHalfOfTheLimit() {
         onWorker(() -> {
             assertThat(put("/a", 100_000, 0, 0).bytesInMemory()).isZero();
