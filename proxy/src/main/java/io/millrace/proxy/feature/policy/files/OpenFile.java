@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
+import io.millrace.proxy.net.transfer.NioDescriptors;
 import java.util.Map;
 import org.slf4j.Logger;
 import java.util.Objects;
@@ -136,9 +137,22 @@ final class OpenFile {
         BasicFileAttributes now = attributesNow();
         boolean unchanged = (now != null && Objects.equals(now.fileKey(), entry.attributes().fileKey()))
                 ? isSameVersion(now, entry.attributes())
-                : !stillNamed && channel.size() == entry.attributes().size();
+                : !stillNamed && isUnchangedWithoutName();
         if (!unchanged) {
             throw new ChangedException();
+        }
+    }
+
+    /** Java has no {@code fstat}. Without {@code /proc}, only the size can be compared. */
+    private boolean isUnchangedWithoutName() throws IOException {
+        if (channel.size() != entry.attributes().size()) {
+            return false;
+        }
+        try {
+            Path open = Path.of("/proc/self/fd/" + NioDescriptors.of(channel));
+            return Files.getLastModifiedTime(open).equals(entry.attributes().lastModifiedTime());
+        } catch (FileSystemException unavailable) {
+            return true;
         }
     }
 

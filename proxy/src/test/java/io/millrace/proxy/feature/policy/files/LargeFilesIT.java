@@ -37,6 +37,7 @@ final class LargeFilesIT {
     private enum Change {
         TRUNCATED,
         OVERWRITTEN,
+        OVERWRITTEN_AND_DELETED,
         REWRITTEN,
         RENAMED_OVER,
         DELETED;
@@ -55,6 +56,10 @@ final class LargeFilesIT {
                             open.write(new byte[size]);
                         }
                     }
+                }
+                case OVERWRITTEN_AND_DELETED -> {
+                    OVERWRITTEN.apply(file, size);
+                    Files.delete(file);
                 }
                 case REWRITTEN -> Files.write(file, new byte[size]);
                 case RENAMED_OVER ->
