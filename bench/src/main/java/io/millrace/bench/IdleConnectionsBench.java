@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import java.lang.management.MemoryType;
 import io.millrace.proxy.config.ForwardedConfig;
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.Deadline;
@@ -165,9 +166,21 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
         }
     }
 
+    /**
+     * What is left at the end of a collection. The current usage would include the threads' next allocation buffers, and the
+     * serial collector leaves dead space in all but every fourth collection.
+     */
     private static long heapBytes() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            long used = ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getType() == MemoryType.HEAP)
+                    .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                    .sum();
+            least = Math.min(least, used);
+        }
+        return least;
     }
 
     private void onLoop(Runnable task) {

@@ -20,7 +20,7 @@ class IdleConnectionsBenchTest {
             long bytes = bench.open(CONNECTIONS);
 
             assertThat(bench.ended()).isZero();
-            assertThat(bytes).isLessThan(2 * 1024);
+            assertThat(bytes).isBetween(256L, 2 * 1024L - 1);
             assertThat(bench.corePercent(Duration.ofMillis(100))).isNotNegative();
         }
     }
