@@ -25,13 +25,15 @@ final class OffKeysTest {
                     "admin: {}, listeners: { name: l, bind: 80, protocol: http, pool: p }, pools: { name: p, endpoints: a:1 }"),
             entry("listeners", """
                     name: l, bind: 80, protocol: https, tls: { certificates: { certificate: a.pem } }, routes: { pool: p }, max-body: 1k, \
-                    rate-limit: { rate: 1/s }, auth: { forward: { pool: p } }, compression: on, \
+                    rate-limit: { rate: 1/s }, auth: { forward: { pool: p } }, compression: on, cache: on, \
                     request-headers: { remove: A }, response-headers: { remove: A }"""),
             entry("listeners.tls", "certificates: { certificate: a.pem }"),
             entry("listeners.access-log", "to: a.log"),
             entry("listeners.auth", "forward: { pool: p }"),
             entry("listeners.routes", "pool: p"),
             entry("listeners.routes.auth", "forward: { pool: p }"),
+            entry("listeners.static", "root: ."),
+            entry("listeners.routes.static", "root: ."),
             entry("links", "name: k, source: 10.0.0.1"),
             entry("pools", "name: p, endpoints: a:1, tls: on, proxy-protocol: v2"),
             entry("pools.hash", "on: source"),
@@ -53,6 +55,7 @@ final class OffKeysTest {
             "bandwidth-group",
             "body",
             "command",
+            "else",
             "expect-body",
             "expect-body-regex",
             "expect-prefix",
@@ -107,7 +110,12 @@ final class OffKeysTest {
 
     /** A file whose section at {@code path} has these keys, beside and in place of those of {@link #BASE}. */
     private static String file(String path, String keys) {
-        String section = "{ <<: { " + BASE.getOrDefault(path, "") + " }, " + keys + " }";
+        String base = BASE.getOrDefault(path, "");
+        if (keys.startsWith("static: {")) {
+            // It takes the place of the pool.
+            base = base.equals("pool: p") ? "" : base.replace("routes: { pool: p }, ", "");
+        }
+        String section = "{ <<: { " + base + " }, " + keys + " }";
         if (path.endsWith("error-pages")) {
             section = "{ 503: { file: pom.xml, " + keys + " } }";
         }
