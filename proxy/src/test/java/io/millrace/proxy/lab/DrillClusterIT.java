@@ -124,7 +124,9 @@ class DrillClusterIT {
         long ended = Instant.parse(report.get("endedAt").asText()).toEpochMilli();
         toleranceMillis = TOLERANCE_MILLIS + 2 * Math.max(longestGap(requests, started), longestGap(queries, started));
         assertCounts(report, requests, queries, started, ended);
-        assertSwitch(report, between(requests, started, ended), between(queries, started, ended), started);
+        // A request that is sent just before the end may be routed after it.
+        long surelyBefore = ended - toleranceMillis;
+        assertSwitch(report, between(requests, started, surelyBefore), between(queries, started, surelyBefore), started);
         assertReturn(report, between(requests, ended, Long.MAX_VALUE), between(queries, ended, Long.MAX_VALUE), ended);
     }
 

@@ -232,7 +232,7 @@ public class ConsoleIT {
         browser.open("about:blank");
         browser.open(page() + "#cluster");
         browser.await(
-                "document.querySelector('.account')?.textContent.match(/lb-2in step, the same sessions.*lb-3not ready, 7 changes behind/)");
+                "document.querySelector('[aria-labelledby=account-title]')?.textContent.match(/lb-2in step, the same sessions.*lb-3not ready, 7 changes behind/)");
         browser.await("!document.querySelector('.client').hidden");
         browser.run("document.querySelector('#client').focus()");
         browser.press("nonsense" + Browser.ENTER);
@@ -373,7 +373,7 @@ public class ConsoleIT {
         browser.await("document.querySelector('dialog[open]')?.textContent.includes('did not take')");
         browser.press(token + Browser.ENTER);
         browser.await("document.querySelector('#link').textContent === 'live'");
-        browser.await("document.querySelector('.account').textContent.includes('Sessions of shop')");
+        browser.await("document.querySelector('[aria-labelledby=account-title]').textContent.includes('Sessions of shop')");
         assertThat(browser.run("return location.href").asText()).isEqualTo(page());
     }
 
