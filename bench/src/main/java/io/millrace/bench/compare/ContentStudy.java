@@ -101,7 +101,8 @@ record ContentStudy(String name, String title, Door door, String file, List<Stri
         if (!encodings.isEmpty()) {
             command.add("--compressed");
         }
-        command.add((tls ? "https" : "http") + "://127.0.0.1:" + server.port(door) + request().path());
+        command.add((tls ? "https" : "http") + "://127.0.0.1:" + server.port(door)
+                + request().path());
         String[] response = Commands.output(30, command).split(",", -1);
 
         require(server, "status", response[0], List.of("200"));

@@ -1,10 +1,10 @@
 package io.millrace.bench.compare;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,7 +30,8 @@ final class Lab implements AutoCloseable {
     private static final int DOORS_OFFSET = 10;
 
     /** The files that the backend serves, by name and size: those that the targets name. */
-    private static final Map<String, Integer> FILES = Map.of("8k", 8192, "64k", 65_536, "1m", 1_048_576, "10m", 10_485_760);
+    private static final Map<String, Integer> FILES =
+            Map.of("8k", 8192, "64k", 65_536, "1m", 1_048_576, "10m", 10_485_760);
 
     private static final long START_SECONDS = 30;
 

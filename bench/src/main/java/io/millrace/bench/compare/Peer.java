@@ -1,8 +1,8 @@
 package io.millrace.bench.compare;
 
-import java.util.EnumSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.config;
 
-import org.jspecify.annotations.NullMarked;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /** An {@link OffOr} whose {@code off} is a value, for a policy: on a route, that differs from leaving the key out. */

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessConfig;
@@ -11,6 +10,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.UdpConfig;
+import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;

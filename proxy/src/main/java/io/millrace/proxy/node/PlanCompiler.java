@@ -1,8 +1,5 @@
 package io.millrace.proxy.node;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.FeaturePart;
-import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Policies;
@@ -13,10 +10,12 @@ import io.millrace.proxy.config.PolicyKey.Merge;
 import io.millrace.proxy.config.PolicyKey.Phase;
 import io.millrace.proxy.config.PolicySpec;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Hsts;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import java.util.EnumSet;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles the routes of one HTTP listener into plans. Policies that add to a route's are compiled once and shared. */
 @NullMarked

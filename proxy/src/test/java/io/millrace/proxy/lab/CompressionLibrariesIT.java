@@ -77,9 +77,7 @@ class CompressionLibrariesIT {
         String encoding = Shell.HOST.run(
                 "curl -sSf --noproxy '*' -m 20 --compressed -H \"Accept-Encoding: $1\" -o \"$2\""
                         + " -w '%header{content-encoding}' \"http://127.0.0.1:$3/text.txt\"",
-                accepted,
-                body,
-                port);
+                accepted, body, port);
         assertThat(Files.readString(body).equals(TEXT)).as(accepted).isTrue();
         return encoding.strip();
     }
@@ -106,9 +104,12 @@ class CompressionLibrariesIT {
         Path temp = Files.createDirectory(directory.resolve("temp"));
         String options = "-XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0 -Djava.io.tmpdir=" + temp;
         Map<String, String> environment = Map.of(
-                "MILLRACE_JAVA", java,
-                "MILLRACE_JVM_OPTS", options + " " + jvmOptions,
-                "XDG_CACHE_HOME", temp.toString());
+                "MILLRACE_JAVA",
+                java,
+                "MILLRACE_JVM_OPTS",
+                options + " " + jvmOptions,
+                "XDG_CACHE_HOME",
+                temp.toString());
         String file = configure(compression).toString();
         ChildProcess millrace = new ChildProcess(
                 environment, "unshare", "-rm", "sh", "-c", MOUNT, "sh", LAUNCHER.toString(), "run", file);

@@ -126,7 +126,8 @@ class DrillClusterIT {
         assertCounts(report, requests, queries, started, ended);
         // A request that is sent just before the end may be routed after it.
         long surelyBefore = ended - toleranceMillis;
-        assertSwitch(report, between(requests, started, surelyBefore), between(queries, started, surelyBefore), started);
+        assertSwitch(
+                report, between(requests, started, surelyBefore), between(queries, started, surelyBefore), started);
         assertReturn(report, between(requests, ended, Long.MAX_VALUE), between(queries, ended, Long.MAX_VALUE), ended);
     }
 

@@ -2,14 +2,14 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +84,9 @@ final class HttpCacheSuiteIT {
         reportFailures(outcomes, "optimal");
         List<Outcome> failed = reportFailures(outcomes, "required");
 
-        assertThat(outcomes.stream().filter(test -> test.kind().equals("required")).count())
+        assertThat(outcomes.stream()
+                        .filter(test -> test.kind().equals("required"))
+                        .count())
                 .isEqualTo(REQUIRED);
         assertThat(REQUIRED - failed.size()).as("required tests passed").isGreaterThanOrEqualTo(MIN_REQUIRED_PASSED);
         assertThat(failed)
@@ -98,7 +100,9 @@ final class HttpCacheSuiteIT {
         Path prefix = Files.createDirectories(Path.of("target", "suites", "npm").toAbsolutePath());
         Shell.HOST.run(
                 "\"$1\" install --prefix \"$2\" --ignore-scripts --no-audit --no-fund --prefer-offline \"$3\"",
-                Programs.npm(), prefix, PACKAGE);
+                Programs.npm(),
+                prefix,
+                PACKAGE);
         return prefix.resolve("node_modules/http-cache-tests");
     }
 
@@ -145,7 +149,8 @@ final class HttpCacheSuiteIT {
             try (ChildProcess origin = Shell.HOST.start(ORIGIN, arguments[0], Programs.node())) {
                 origin.awaitLine(line -> line.startsWith("Listening"));
                 try (TestNode node = TestNode.start(2, CONFIG)) {
-                    Shell.HOST.run(CLIENT, arguments[0], Programs.node(), node.web().getPort());
+                    Shell.HOST.run(
+                            CLIENT, arguments[0], Programs.node(), node.web().getPort());
                 }
             }
         }

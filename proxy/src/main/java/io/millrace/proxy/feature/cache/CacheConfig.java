@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.cache;
 
-import org.jspecify.annotations.Nullable;
+import static io.millrace.proxy.feature.cache.Directives.ABSENT;
+
+import io.millrace.proxy.config.PolicyConfig;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.config.PolicyConfig;
 import org.jspecify.annotations.NullMarked;
-
-import static io.millrace.proxy.feature.cache.Directives.ABSENT;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code cache} policy. Each time applies to the responses that do not state their own.

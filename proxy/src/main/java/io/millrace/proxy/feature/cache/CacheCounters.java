@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.cache;
 
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.EnumMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.atomic.LongAdder;
 
 /** What the cache of a node has done since the start. Threading: any thread. */
 @NullMarked

@@ -1,18 +1,18 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.admin.Route;
-import io.millrace.proxy.control.Feature;
 import java.util.List;
-import io.millrace.proxy.config.Values;
-import io.millrace.proxy.control.FeaturePart;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Config;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Section;
 
 /** The node's side of the cache: its size, status and purging. {@link CacheSpec} turns it on for a route. */
 @NullMarked

@@ -1,21 +1,21 @@
 package io.millrace.proxy.feature.cache;
 
-import io.millrace.proxy.traffic.accesslog.Ending.Side;
-import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.backend.pool.Pool;
-import java.util.List;
 import io.millrace.proxy.config.PoolTimeouts;
-import io.millrace.proxy.traffic.wire.ResponseHead;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.accesslog.Ending.Side;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.Fetch;
+import io.millrace.proxy.traffic.http.Interception;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
-import io.millrace.proxy.traffic.http.Fetch;
-import org.jspecify.annotations.Nullable;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import io.millrace.proxy.traffic.http.Failure;
-import io.millrace.proxy.traffic.http.Interception;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One GET or HEAD request on a route with a cache: it is served from a stored response, from another request's fill, or from
@@ -165,7 +165,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         fill = awaited;
         long nowNanos = client.worker().nowNanos();
         boolean covered = stored != null && stored.coversError(config, nowNanos);
-        client.await(covered ? Math.max(0, awaited.begunNanos() + PATIENCE_NANOS - nowNanos) : PoolTimeouts.NEVER.toNanos());
+        client.await(
+                covered ? Math.max(0, awaited.begunNanos() + PATIENCE_NANOS - nowNanos) : PoolTimeouts.NEVER.toNanos());
     }
 
     /** Brings the result of another request's fill to this worker. */
@@ -222,7 +223,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
             return;
         }
         // The body is opened now, before it can overflow. The rest takes a turn of its own, outside the backend's read.
-        StoredSender opened = result instanceof Fill.Arrived arrived ? StoredSender.open(client, arrived.response()) : null;
+        StoredSender opened =
+                result instanceof Fill.Arrived arrived ? StoredSender.open(client, arrived.response()) : null;
         sender = opened;
         client.worker().tryExecute(() -> {
             if (own.equals(fill)) {
@@ -286,7 +288,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private boolean tryServe(StoredResponse response, CacheOutcome outcome, String cacheStatus, String suffix) {
         StoredSender opened = StoredSender.open(client, response);
         if (opened != null) {
-            long age = TimeUnit.NANOSECONDS.toSeconds(response.ageNanos(client.worker().nowNanos()));
+            long age = TimeUnit.NANOSECONDS.toSeconds(
+                    response.ageNanos(client.worker().nowNanos()));
             serve(opened, outcome, cacheStatus + ttl(response) + suffix, Long.toString(age));
         }
         return opened != null;
@@ -306,7 +309,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     }
 
     private String ttl(StoredResponse response) {
-        return "; ttl=" + Math.floorDiv(response.leftNanos(config, client.worker().nowNanos()), TimeUnit.SECONDS.toNanos(1));
+        return "; ttl="
+                + Math.floorDiv(response.leftNanos(config, client.worker().nowNanos()), TimeUnit.SECONDS.toNanos(1));
     }
 
     private void fail(Failure failure) {
@@ -327,7 +331,10 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     }
 
     private Fills.Key key() {
-        return new Fills.Key(request.url(), request.scope(), Variant.of(request.scope(), vary, client.forwarded()).values());
+        return new Fills.Key(
+                request.url(),
+                request.scope(),
+                Variant.of(request.scope(), vary, client.forwarded()).values());
     }
 
     private PoolBreaker breaker() {

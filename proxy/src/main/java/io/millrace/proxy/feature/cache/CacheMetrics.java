@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.concurrent.atomic.LongAdder;
-import java.util.Map;
-import java.util.HashMap;
-import io.millrace.proxy.backend.pool.PoolCounters;
 import io.micrometer.core.instrument.Tags;
-import java.util.Collection;
-import java.util.function.Consumer;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolCounters;
 import io.millrace.proxy.control.Registration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of a node that has a cache. */
@@ -40,7 +40,11 @@ final class CacheMetrics {
         metrics.gauge("millrace.cache.entries", "Responses in the cache", none, counters.entries, LongAdder::sum);
         metrics.gauge("millrace.cache.bytes", "Memory used by the cache", none, store.memory, CacheMemory::usedBytes);
         metrics.gauge(
-                "millrace.cache.limit.bytes", "Limit on the cache's memory", none, store.memory, CacheMemory::limitBytes);
+                "millrace.cache.limit.bytes",
+                "Limit on the cache's memory",
+                none,
+                store.memory,
+                CacheMemory::limitBytes);
         metrics.counter("millrace.cache.evictions", "Responses evicted to make room", none, counters.evictions);
         metrics.counter(
                 "millrace.cache.served.bytes",

@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** What the cache of a node holds, and what it has served since the process started. */
 @NullMarked
@@ -14,11 +14,20 @@ record CacheReport(
         long usedBytes,
         long sizeBytes,
         long evictions,
-        @JsonPropertyDescription("Requests on routes with a cache") long requests,
-        @JsonPropertyDescription("Those that the cache served in place of a backend") long served,
-        @JsonPropertyDescription("Those of the served that got a stale response in place of an error") long staleOnError,
+
+        @JsonPropertyDescription("Requests on routes with a cache")
+        long requests,
+
+        @JsonPropertyDescription("Those that the cache served in place of a backend")
+        long served,
+
+        @JsonPropertyDescription("Those of the served that got a stale response in place of an error")
+        long staleOnError,
+
         long servedBytes,
-        @JsonPropertyDescription("Pools whose errors the cache has covered in the last 10 s") List<String> failingPools) {
+
+        @JsonPropertyDescription("Pools whose errors the cache has covered in the last 10 s")
+        List<String> failingPools) {
 
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -45,6 +54,8 @@ record CacheReport(
     }
 
     private static long sum(CacheCounters counters, CacheOutcome... outcomes) {
-        return Stream.of(outcomes).mapToLong(each -> counters.requests(each).sum()).sum();
+        return Stream.of(outcomes)
+                .mapToLong(each -> counters.requests(each).sum())
+                .sum();
     }
 }

@@ -2,16 +2,16 @@ package io.millrace.proxy.feature.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.Locale;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.traffic.wire.HeaderName;
-import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.backend.pool.Pool;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.policy.Request;
-import java.util.stream.Stream;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What the cache needs to know of a request, as the backend would get it.

@@ -1,20 +1,20 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.Optional;
 import io.millrace.proxy.config.KeepingOff;
-import java.util.List;
-import io.millrace.proxy.config.Values;
-import java.time.Duration;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.OffOr;
-import io.millrace.proxy.stats.tally.Phase;
-import io.millrace.proxy.traffic.policy.PolicyContext;
-import java.util.Objects;
-import io.millrace.proxy.traffic.policy.PolicyType;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.OffOr;
+import io.millrace.proxy.config.Scalars;
 import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /** The keys of the {@code cache} policy. */
 @NullMarked
@@ -56,8 +56,10 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
 
     @Override
     public void compile(CacheConfig config, PolicyContext context, PlanBuilder plan) {
-        String id = RouteIds.of(context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()));
-        RouteCache cache = new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope());
+        String id =
+                RouteIds.of(context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()));
+        RouteCache cache =
+                new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope());
         plan.intercept(cache);
         plan.filterResponses(cache);
     }

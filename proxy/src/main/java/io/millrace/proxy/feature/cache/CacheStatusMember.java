@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.report.Percent;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.control.report.Percent;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.report.ProblemReport;
-import io.millrace.proxy.control.StatusMember;
-import io.millrace.proxy.control.NodeContext;
-import org.jspecify.annotations.NullMarked;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The cache in {@code /status}, in the list of problems and in {@code ctl status}. */
 @NullMarked

@@ -2,16 +2,16 @@ package io.millrace.proxy.feature.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayList;
-import java.io.IOException;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.nio.ByteBuffer;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** The messages in which an upgrade carries the cache. Later releases must read them, or use new kinds. */
 @NullMarked

@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.cache;
 
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.Set;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the responses that the old process sends in an upgrade. It skips those of routes that are gone, and those for

@@ -1,22 +1,22 @@
 package io.millrace.proxy.feature.cache;
 
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.net.transfer.TransferSink;
-import java.util.function.LongSupplier;
-import java.util.Map;
-import org.slf4j.Logger;
-import org.jspecify.annotations.NullMarked;
-import java.nio.ByteBuffer;
 import io.millrace.proxy.net.loop.NanoClock;
-import java.util.function.BooleanSupplier;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.List;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies the cache to the successor in an upgrade, and then sends the URLs that are invalidated or purged here.
@@ -144,6 +144,7 @@ final class CacheUpgradeSender {
         }
         each.settledVersion = each.seenVersion;
         each.seenVersion = version;
-        return store.variants(each.url, nowNanos).stream().noneMatch(stored -> stored.receivedNanos == each.receivedNanos);
+        return store.variants(each.url, nowNanos).stream()
+                .noneMatch(stored -> stored.receivedNanos == each.receivedNanos);
     }
 }

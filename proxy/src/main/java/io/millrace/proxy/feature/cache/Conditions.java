@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.cache;
 
-import io.millrace.proxy.traffic.policy.ByteRange;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.traffic.wire.DateText;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.traffic.policy.ByteRange;
+import io.millrace.proxy.traffic.wire.DateText;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A client's conditions and range, applied to a stored response (RFC 9111 section 4.3.2, RFC 9110 section 13). */
 @NullMarked
@@ -29,7 +29,8 @@ final class Conditions {
         String tags = request.list(IF_NONE_MATCH);
         if (!tags.isEmpty()) {
             String own = response.etag == null ? "*" : opaque(response.etag);
-            return Directives.split(tags).stream().anyMatch(tag -> tag.equals("*") || opaque(tag).equals(own));
+            return Directives.split(tags).stream()
+                    .anyMatch(tag -> tag.equals("*") || opaque(tag).equals(own));
         }
         String since = request.list(IF_MODIFIED_SINCE);
         if (since.isEmpty() || response.lastModified == null) {

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.List;
-import java.util.Map;
 import java.util.ArrayList;
-import java.util.Locale;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** The directives of a Cache-Control header (RFC 9111 section 5.2). Of two with the same name, the first counts. */

@@ -1,26 +1,26 @@
 package io.millrace.proxy.feature.cache;
 
-import io.millrace.proxy.traffic.accesslog.Ending.Side;
-import java.util.ArrayList;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.traffic.wire.HeaderName;
-import java.util.List;
-import io.millrace.proxy.traffic.wire.ResponseHead;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.http.HttpDate;
-import io.millrace.proxy.traffic.wire.BodyFraming;
-import java.util.Objects;
-import io.millrace.proxy.traffic.wire.Method;
-import io.millrace.proxy.traffic.http.Fetch;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
 import io.millrace.proxy.net.loop.Worker;
-import java.util.function.Consumer;
+import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.Fetch;
+import io.millrace.proxy.traffic.http.HttpDate;
 import io.millrace.proxy.traffic.http.Interception;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Method;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One backend request of the cache. It stores the response if it may, and gives it to the requests that wait for it. It goes
@@ -40,7 +40,11 @@ final class Fill implements Fetch.Listener {
      * @param age the backend's Age header, which the client that asked gets as it is
      * @param stored false for a confirmed response whose new headers are only for the client that asked
      */
-    record Arrived(StoredResponse response, int backendStatus, @Nullable String age, boolean stored) implements Result {}
+    record Arrived(
+            StoredResponse response,
+            int backendStatus,
+            @Nullable String age,
+            boolean stored) implements Result {}
 
     /** A response that is only for the client that asked. */
     record Unshared(int backendStatus) implements Result {}
@@ -61,7 +65,8 @@ final class Fill implements Fetch.Listener {
 
     private static final int MAX_HEADERS = 120;
 
-    private static final List<HeaderName> OF_CLIENT = Stream.of("If-None-Match", "If-Modified-Since", "If-Range", "Range")
+    private static final List<HeaderName> OF_CLIENT = Stream.of(
+                    "If-None-Match", "If-Modified-Since", "If-Range", "Range")
             .map(HeaderName::of)
             .toList();
 
@@ -165,7 +170,8 @@ final class Fill implements Fetch.Listener {
      * response has expired while it arrives.
      */
     synchronized boolean join(Consumer<Result> waiter, long nowNanos) {
-        boolean expired = result instanceof Arrived arrived && arrived.response().leftNanos(route.config, nowNanos) <= 0;
+        boolean expired =
+                result instanceof Arrived arrived && arrived.response().leftNanos(route.config, nowNanos) <= 0;
         if (over || expired || outdated()) {
             store.fills.withdraw(key, this);
             superseded = true;
@@ -268,7 +274,10 @@ final class Fill implements Fetch.Listener {
 
     /** A stale response goes once the backend has something else for its URL. A client cannot remove a fresh one. */
     private void removeOutdated(StoredResponse outdated, int status) {
-        if (status < 500 && status != 400 && status != 429 && outdated.leftNanos(route.config, worker.nowNanos()) <= 0) {
+        if (status < 500
+                && status != 400
+                && status != 429
+                && outdated.leftNanos(route.config, worker.nowNanos()) <= 0) {
             store.remove(request.url(), outdated::equals);
         }
     }
@@ -325,7 +334,9 @@ final class Fill implements Fetch.Listener {
     /** The requests that the response is stored for; null if it must not be stored. */
     private @Nullable Variant storedVariant(int status, HeaderLines headers, Freshness freshness) {
         List<HeaderName> vary = Variant.parseVary(headers.list("Vary"));
-        if (vary == null || !request.shares(freshness) || !StoredResponse.storable(status, headers, freshness, route.config)) {
+        if (vary == null
+                || !request.shares(freshness)
+                || !StoredResponse.storable(status, headers, freshness, route.config)) {
             return null;
         }
         if (route.config.lifetimeNanos(freshness) == 0) {

@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.function.Predicate;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.Objects;
-import org.jspecify.annotations.NullMarked;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What keeps a node's cache from sending more backend requests than it must: the fills that requests can join, the keys

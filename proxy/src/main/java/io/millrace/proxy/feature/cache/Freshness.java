@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.cache;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.traffic.wire.DateText;
-import org.jspecify.annotations.NullMarked;
-import java.time.Instant;
-
 import static io.millrace.proxy.feature.cache.Directives.ABSENT;
+
+import io.millrace.proxy.traffic.wire.DateText;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a response's headers say about its reuse by a shared cache (RFC 9111 section 4.2, RFC 5861). Times are seconds,

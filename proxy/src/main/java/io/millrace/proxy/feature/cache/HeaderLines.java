@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Objects;
-import io.millrace.proxy.traffic.wire.ResponseHead;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.wire.FieldName;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The end-to-end headers of a response, apart from Content-Length. Text has one character for each byte. */
 @NullMarked
@@ -52,7 +52,8 @@ record HeaderLines(List<Line> lines) {
     /** The lines of an HTTP/1.1 head, each with its CRLF. */
     byte[] bytes() {
         StringBuilder text = new StringBuilder();
-        lines.forEach(line -> text.append(line.name()).append(": ").append(line.value()).append("\r\n"));
+        lines.forEach(line ->
+                text.append(line.name()).append(": ").append(line.value()).append("\r\n"));
         return text.toString().getBytes(ISO_8859_1);
     }
 
@@ -78,8 +79,9 @@ record HeaderLines(List<Line> lines) {
     }
 
     HeaderLines without(List<String> names) {
-        return new HeaderLines(
-                lines.stream().filter(line -> names.stream().noneMatch(line::is)).toList());
+        return new HeaderLines(lines.stream()
+                .filter(line -> names.stream().noneMatch(line::is))
+                .toList());
     }
 
     HeaderLines with(List<Line> more) {

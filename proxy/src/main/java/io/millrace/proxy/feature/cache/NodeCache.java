@@ -1,32 +1,32 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.proxy.net.loop.BufferMemory;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import io.millrace.proxy.backend.pool.Pool;
-import java.util.Map;
-import java.util.Collection;
-import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.net.transfer.UpgradePart;
-import io.millrace.proxy.backend.pool.Pools;
-import java.io.IOException;
-import io.millrace.proxy.control.NodeContext;
-import java.util.List;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.config.PoolConfig;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.control.decision.OnDemandThread;
-import java.util.Set;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import io.millrace.proxy.control.FeaturePart;
-import io.millrace.proxy.net.loop.BufferMemory;
-import io.millrace.proxy.config.Config;
+import org.slf4j.LoggerFactory;
 
 /** The cache of a running node. Its store is made when a route first needs it. */
 @NullMarked
@@ -90,7 +90,8 @@ final class NodeCache implements FeaturePart, UpgradePart {
         Set<String> poolNames = next.pools().stream().map(PoolConfig::name).collect(Collectors.toSet());
         current.fills.breakers().keySet().retainAll(poolNames);
         if (!nextRoutes.containsAll(routes)) {
-            current.removeAll((url, response) -> !nextRoutes.contains(response.variant.scope().route()));
+            current.removeAll((url, response) ->
+                    !nextRoutes.contains(response.variant.scope().route()));
         }
         routes = nextRoutes;
     }

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.Set;
 import java.util.HashSet;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A circuit breaker for the refreshes of one pool's stale responses. While it is open, they are served at once, and one of

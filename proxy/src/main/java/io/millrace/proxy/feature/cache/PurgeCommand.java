@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.Objects;
-import io.millrace.proxy.control.client.Line;
-import java.util.Map;
-import io.millrace.proxy.control.client.ScopeOption;
-import io.millrace.proxy.control.client.ExitCode;
-import io.millrace.proxy.control.client.Ctl;
 import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.Ctl;
+import io.millrace.proxy.control.client.ExitCode;
+import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.ScopeOption;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -1,24 +1,24 @@
 package io.millrace.proxy.feature.cache;
 
-import io.millrace.proxy.control.decision.Decisions;
-import java.util.ArrayList;
-import io.millrace.proxy.control.admin.Scoped;
-import org.slf4j.Logger;
-import io.millrace.proxy.control.decision.DecisionRefusedException;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.control.admin.Steering;
-import io.millrace.proxy.control.NodeContext;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.config.OverrideScope;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
+import io.millrace.proxy.control.admin.Scoped;
+import io.millrace.proxy.control.admin.Steering;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.Decisions;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code POST /cache/purge}. */
 @NullMarked
@@ -31,15 +31,24 @@ final class PurgeRoute {
     /** A request to remove cached responses. */
     record PurgeRequest(
             @JsonPropertyDescription("The start of the URLs, such as https://example.com/a/; /a/ for all hosts")
-            @Nullable String prefix,
-            @JsonPropertyDescription("Reason for the log; may be missing") @Nullable String reason,
-            @JsonPropertyDescription(Scoped.DESCRIPTION) @Nullable OverrideScope scope)
+            @Nullable
+            String prefix,
+
+            @JsonPropertyDescription("Reason for the log; may be missing") @Nullable
+            String reason,
+
+            @JsonPropertyDescription(Scoped.DESCRIPTION) @Nullable
+            OverrideScope scope)
             implements Scoped {}
 
     /** What a purge has done. */
     record PurgeResult(
-            @JsonPropertyDescription("As it was matched, without a scheme") String prefix,
-            @JsonPropertyDescription("Responses removed on this node") long removed,
+            @JsonPropertyDescription("As it was matched, without a scheme")
+            String prefix,
+
+            @JsonPropertyDescription("Responses removed on this node")
+            long removed,
+
             List<String> warnings) {}
 
     private PurgeRoute() {}
@@ -56,7 +65,8 @@ final class PurgeRoute {
     private static Answer purge(NodeCache cache, Decisions decisions, Call call) throws Problem {
         PurgeRequest request = call.body(PurgeRequest.class);
         if (request == null || request.prefix() == null) {
-            throw new Problem(HttpResponseStatus.BAD_REQUEST, "no prefix (expected: the start of a URL, or / for everything)");
+            throw new Problem(
+                    HttpResponseStatus.BAD_REQUEST, "no prefix (expected: the start of a URL, or / for everything)");
         }
         UrlPrefix prefix;
         try {

@@ -1,32 +1,32 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.stream.IntStream;
-import io.millrace.proxy.control.decision.DecisionRefusedException;
-import org.slf4j.LoggerFactory;
-import io.millrace.proxy.control.decision.DecisionView;
-import java.util.function.Predicate;
-import io.millrace.proxy.control.decision.Edit;
-import io.millrace.proxy.control.decision.Delivery;
-import java.util.Map;
-import org.slf4j.Logger;
-import java.util.Comparator;
-import org.jspecify.annotations.Nullable;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.decision.Decision;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.DecisionView;
 import io.millrace.proxy.control.decision.Decisions;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.List;
+import io.millrace.proxy.control.decision.Delivery;
+import io.millrace.proxy.control.decision.Edit;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
-import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.proxy.control.decision.Decision;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Purges on this node or the whole cluster.
@@ -99,7 +99,8 @@ final class Purges {
                 .distinct()
                 .toList();
         long removed = prefixes.isEmpty() ? 0 : cache.applyAsLong(url -> anyMatches(prefixes, url));
-        applied = records.stream().collect(Collectors.toMap(Decision::key, each -> each.record().version()));
+        applied = records.stream()
+                .collect(Collectors.toMap(Decision::key, each -> each.record().version()));
         if (callersCount != null) {
             callersCount.set(removed);
             callersCount = null;

@@ -1,26 +1,26 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.Objects;
-import java.util.Map;
-import java.util.EnumMap;
-import io.millrace.proxy.traffic.policy.ResponseFilter;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.traffic.policy.PolicyCounter;
-import java.util.List;
+import io.millrace.proxy.traffic.http.Interception;
+import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.traffic.policy.LocalResponse;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.Response;
+import io.millrace.proxy.traffic.policy.ResponseFilter;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
-import io.millrace.proxy.traffic.policy.PolicyScope;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.traffic.policy.Interceptor;
-import io.millrace.proxy.traffic.http.Interception;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The cache of one route: it takes the requests that can be looked up, and invalidates after those that change something. */
 @NullMarked
@@ -37,7 +37,8 @@ final class RouteCache implements Interceptor, ResponseFilter {
 
     private static final HeaderName IF_MATCH = HeaderName.of("If-Match");
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("If-Unmodified-Since");
-    private static final List<HeaderName> LOCATIONS = List.of(HeaderName.of("Location"), HeaderName.of("Content-Location"));
+    private static final List<HeaderName> LOCATIONS =
+            List.of(HeaderName.of("Location"), HeaderName.of("Content-Location"));
 
     final String id;
     final CacheConfig config;
@@ -49,7 +50,8 @@ final class RouteCache implements Interceptor, ResponseFilter {
         this.id = id;
         this.config = config;
         this.store = store;
-        Stream.of(CacheOutcome.values()).forEach(outcome -> counters.put(outcome, scope.counter("cache", outcome.label())));
+        Stream.of(CacheOutcome.values())
+                .forEach(outcome -> counters.put(outcome, scope.counter("cache", outcome.label())));
     }
 
     @Override
@@ -106,7 +108,8 @@ final class RouteCache implements Interceptor, ResponseFilter {
         String authority = base.substring(0, base.indexOf('/'));
         int query = base.indexOf('?');
         try {
-            URI resolved = new URI("http://" + (query < 0 ? base : base.substring(0, query))).resolve(new URI(reference));
+            URI resolved =
+                    new URI("http://" + (query < 0 ? base : base.substring(0, query))).resolve(new URI(reference));
             if (!authority.equalsIgnoreCase(resolved.getRawAuthority())) {
                 return null;
             }

@@ -2,20 +2,20 @@ package io.millrace.proxy.feature.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.stream.Stream;
-import io.millrace.proxy.config.RouteConfig;
-import java.util.Set;
-import java.util.List;
-import io.millrace.proxy.config.Extensions;
-import java.util.HashSet;
-import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.config.ListenerConfig;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.config.Policies;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.RouteConfig;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The IDs under which routes store responses. An ID changes only with the route's match or its request header edits, so

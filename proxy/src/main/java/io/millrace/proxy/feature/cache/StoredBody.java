@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import java.util.Objects;
-import org.jspecify.annotations.NullMarked;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The body of a response in direct memory. One writer appends to it, while clients on any worker read it.
@@ -78,7 +78,9 @@ final class StoredBody {
         long bytes = length < 0
                 ? MIN_WINDOW_BYTES
                 : length + Math.floorDiv(length + MAX_CHUNK_BYTES - 1, MAX_CHUNK_BYTES) * CHUNK_OVERHEAD_BYTES;
-        return length <= memory.maxBodyBytes() && memory.tryReserve(bytes) ? new StoredBody(memory, length, bytes) : null;
+        return length <= memory.maxBodyBytes() && memory.tryReserve(bytes)
+                ? new StoredBody(memory, length, bytes)
+                : null;
     }
 
     /** -1 while it is unknown. */

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.Locale;
-import java.util.Set;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A response that the cache can send. Its body may still be arriving. Threading: any thread. */
 @NullMarked
@@ -16,7 +16,8 @@ final class StoredResponse {
     private static final int OBJECT_BYTES = 700;
 
     /** Statuses that may be cached without a lifetime from the backend (RFC 9110 section 15.1). */
-    private static final Set<Integer> CACHEABLE_BY_DEFAULT = Set.of(200, 203, 204, 300, 301, 308, 404, 405, 410, 414, 501);
+    private static final Set<Integer> CACHEABLE_BY_DEFAULT =
+            Set.of(200, 203, 204, 300, 301, 308, 404, 405, 410, 414, 501);
 
     /** Statuses that judge one request, or answer its conditions. They would be wrong for the next client. */
     private static final Set<Integer> ABOUT_THE_REQUEST =
@@ -39,7 +40,12 @@ final class StoredResponse {
     volatile long triedNanos;
 
     StoredResponse(
-            int status, HeaderLines headers, Freshness freshness, Variant variant, StoredBody body, long receivedNanos) {
+            int status,
+            HeaderLines headers,
+            Freshness freshness,
+            Variant variant,
+            StoredBody body,
+            long receivedNanos) {
         this.status = status;
         this.headers = headers.without(List.of("Age")).bytes();
         this.etag = headers.value("ETag");
@@ -56,7 +62,8 @@ final class StoredResponse {
         boolean byDefault = CACHEABLE_BY_DEFAULT.contains(status);
         if (!freshness.shareable()
                 || ABOUT_THE_REQUEST.contains(status)
-                || (!byDefault && Directives.parse(headers.list("Cache-Control")).has("must-understand"))
+                || (!byDefault
+                        && Directives.parse(headers.list("Cache-Control")).has("must-understand"))
                 || headers.list("Content-Type").toLowerCase(Locale.ROOT).startsWith("text/event-stream")
                 || headers.has("Trailer")) {
             return false;
@@ -85,7 +92,8 @@ final class StoredResponse {
 
     /** What it takes of the cache's size besides its body. Heap counts twice, because the collector needs room too. */
     long indexBytes(String url) {
-        int validators = Objects.toString(etag, "").length() + Objects.toString(lastModified, "").length();
+        int validators = Objects.toString(etag, "").length()
+                + Objects.toString(lastModified, "").length();
         return 2L * (OBJECT_BYTES + url.length() + headers.length + validators + variant.heapBytes());
     }
 }

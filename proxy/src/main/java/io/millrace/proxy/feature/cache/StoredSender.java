@@ -2,20 +2,20 @@ package io.millrace.proxy.feature.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.HttpDate;
+import io.millrace.proxy.traffic.http.Interception;
 import io.millrace.proxy.traffic.policy.ByteRange;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.ReasonPhrases;
-import java.util.List;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.http.HttpDate;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.traffic.http.Failure;
-import io.millrace.proxy.traffic.http.Interception;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Sends one stored response to one client, as fast as the client takes it and the body arrives. Threading: the client's worker. */
 @NullMarked
@@ -78,7 +78,8 @@ final class StoredSender {
                 + "Cache-Status: " + cacheStatus + "\r\n\r\n";
         // A 416 with the stored headers could be cached by the client in place of the response.
         byte[] headers = status == 416 ? ("Date: " + HttpDate.now() + "\r\n").getBytes(ISO_8859_1) : response.headers;
-        ResponseHead head = client.parseHead(status == 200 ? OK : statusLine(status), headers, last.getBytes(ISO_8859_1));
+        ResponseHead head =
+                client.parseHead(status == 200 ? OK : statusLine(status), headers, last.getBytes(ISO_8859_1));
         for (int field = 0; status != response.status && field < head.fieldCount(); field++) {
             for (HeaderName name : notModified ? OF_BODY : List.of(CONTENT_RANGE)) {
                 if (name.matches(head, field)) {

@@ -3,13 +3,13 @@ package io.millrace.proxy.feature.cache;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Objects;
-import java.util.function.Predicate;
-import org.jspecify.annotations.NullMarked;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The URLs that a purge removes. It matches the keys of the store, which are a host and a target as they were received.
@@ -37,7 +37,9 @@ record UrlPrefix(String host, int port, String path) implements Predicate<String
         require(!text.contains("*"), "has a * before its end (expected: the start of a URL, not a pattern)");
         require(!text.contains("#"), "has a fragment, which clients do not send (expected: no #)");
         UrlPrefix prefix = text.startsWith("/") ? new UrlPrefix("", 0, encoded(text)) : withHost(text);
-        require(prefix.toString().length() <= MAX_CHARS, "is too long (expected: at most " + MAX_CHARS + " characters)");
+        require(
+                prefix.toString().length() <= MAX_CHARS,
+                "is too long (expected: at most " + MAX_CHARS + " characters)");
         return prefix;
     }
 

@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.cache;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.HeaderName;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests for a URL that one stored response fits: those with its scope, and with the same values in the headers that
@@ -45,7 +45,8 @@ record Variant(Scope scope, List<HeaderName> names, List<String> values) {
     }
 
     static Variant of(Scope scope, List<HeaderName> names, RequestHead request) {
-        return new Variant(scope, names, names.stream().map(name -> value(request, name)).toList());
+        return new Variant(
+                scope, names, names.stream().map(name -> value(request, name)).toList());
     }
 
     boolean fits(Scope other, RequestHead request) {
@@ -80,6 +81,8 @@ record Variant(Scope scope, List<HeaderName> names, List<String> values) {
     int heapBytes() {
         return scope.forwarding().length()
                 + values.stream().mapToInt(String::length).sum()
-                + names.stream().mapToInt(name -> 200 + 3 * name.toString().length()).sum();
+                + names.stream()
+                        .mapToInt(name -> 200 + 3 * name.toString().length())
+                        .sum();
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.net.loop;
 
-import java.util.concurrent.RejectedExecutionException;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Reports;
 import io.millrace.proxy.stats.tally.Tally;
@@ -13,6 +12,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;

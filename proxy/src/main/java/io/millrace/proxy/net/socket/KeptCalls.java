@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.socket;
 
-import io.netty.channel.epoll.LinuxSocket;
 import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.epoll.LinuxSocket;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.IovArray;
 import io.netty.channel.unix.Socket;
@@ -24,7 +24,8 @@ final class KeptCalls {
     /** The library asks for an address in any case. A connected socket does not look at it. */
     private static final byte[] NO_ADDRESS = new byte[4];
 
-    private static final MethodHandle SHUTDOWN = find(Socket.class, "shutdown", int.class, int.class, boolean.class, boolean.class);
+    private static final MethodHandle SHUTDOWN =
+            find(Socket.class, "shutdown", int.class, int.class, boolean.class, boolean.class);
     private static final MethodHandle SEND = find(
             Socket.class,
             "sendToAddresses",
@@ -39,7 +40,14 @@ final class KeptCalls {
             int.class);
 
     private static final MethodHandle SEND_FILE = find(
-            LinuxSocket.class, "sendFile", long.class, int.class, DefaultFileRegion.class, long.class, long.class, long.class);
+            LinuxSocket.class,
+            "sendFile",
+            long.class,
+            int.class,
+            DefaultFileRegion.class,
+            long.class,
+            long.class,
+            long.class);
 
     private KeptCalls() {}
 

@@ -1,11 +1,11 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.net.socket.TcpSocket;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
 
 /** The client's side of an exchange that Millrace starts itself: its request has no body and asks for no upgrade. */
 @NullMarked

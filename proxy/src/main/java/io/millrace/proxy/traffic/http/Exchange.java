@@ -1,9 +1,8 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.config.PoolTimeouts;
-import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -20,6 +19,7 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.Pause;
 import io.millrace.proxy.traffic.policy.Request;
@@ -533,7 +533,8 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
                 && footprint.nowNanos() - movedNanos < Math.min(UPLOAD_PAUSE_NANOS, movedNanos - begunNanos);
         HolderState unblocked = switch (state) {
             case IDLE -> HolderState.IDLE;
-            case FILTERING, FORWARDING, INTERCEPTED -> uploading || answering() ? HolderState.ACTIVE : HolderState.WAITING;
+            case FILTERING, FORWARDING, INTERCEPTED ->
+                uploading || answering() ? HolderState.ACTIVE : HolderState.WAITING;
             case RESPONDING -> HolderState.ACTIVE;
         };
         return footprint.endTransfer(begunNanos, unblocked);

@@ -2,26 +2,25 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.proxy.traffic.policy.RoutePlan;
-import io.millrace.proxy.traffic.policy.Forwarding;
-import java.util.HashSet;
-import java.util.Set;
-import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.backend.pool.Pool;
-import java.util.Arrays;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.backend.upstream.EndpointUser;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.stats.tally.Tally;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
+import io.millrace.proxy.traffic.policy.Forwarding;
+import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
-import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backend request that an {@link Interception} starts, and that may outlive its client. It takes the client's place in

@@ -1,11 +1,11 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.traffic.policy.FileSink;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.SendableFile;
+import io.millrace.proxy.traffic.policy.FileSink;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The {@code sendfile} path of one {@link StreamedBody}.

@@ -2,20 +2,20 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Progress;
-import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.net.loop.Footprint;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.wire.ResponseHead;
-import io.millrace.proxy.traffic.policy.Request;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request without a body that an {@link Interceptor} has taken over. Its handler responds from its own data or from a

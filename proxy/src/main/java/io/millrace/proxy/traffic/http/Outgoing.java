@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.net.socket.SendableFile;
 import io.millrace.proxy.net.loop.SpareBuffers;
+import io.millrace.proxy.net.socket.SendableFile;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.netty.buffer.ByteBuf;
 

@@ -2,17 +2,17 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.proxy.traffic.policy.FileSink;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.BodySink;
 import io.millrace.proxy.traffic.policy.BodySource;
+import io.millrace.proxy.traffic.policy.FileSink;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves the body of one local response from its source or its shared buffer to the client, only while the client has

@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.policy;
 
-import org.jspecify.annotations.Nullable;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the result of one {@link BodySource#read}: one of the first four calls. Threading: any thread. */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.backend.pool.Pool;
+import org.jspecify.annotations.NullMarked;
 
 /** A policy that may serve a request in place of its pool, as the cache does. It runs on the event loop and must not block. */
 @NullMarked

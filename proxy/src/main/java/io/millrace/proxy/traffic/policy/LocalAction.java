@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
-import org.jspecify.annotations.Nullable;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** An action that responds without a backend. It returns a response or a pause, or continues to {@link #otherwise}. */
 @NullMarked

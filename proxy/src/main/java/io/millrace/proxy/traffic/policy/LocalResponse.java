@@ -1,9 +1,9 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.netty.buffer.ByteBuf;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.ReasonPhrases;
 import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

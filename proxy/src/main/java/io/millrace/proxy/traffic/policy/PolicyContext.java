@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.config.RouteConfig;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +29,11 @@ public record PolicyContext(
 
     /** The part of the feature that the policy belongs to. It has prepared the same configuration. */
     public <T> T part(Class<T> type) {
-        return parts.stream().filter(type::isInstance).map(type::cast).findFirst().orElseThrow();
+        return parts.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElseThrow();
     }
 
     public Pool pool(String name) {

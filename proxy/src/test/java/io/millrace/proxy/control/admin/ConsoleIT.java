@@ -373,7 +373,8 @@ public class ConsoleIT {
         browser.await("document.querySelector('dialog[open]')?.textContent.includes('did not take')");
         browser.press(token + Browser.ENTER);
         browser.await("document.querySelector('#link').textContent === 'live'");
-        browser.await("document.querySelector('[aria-labelledby=account-title]').textContent.includes('Sessions of shop')");
+        browser.await(
+                "document.querySelector('[aria-labelledby=account-title]').textContent.includes('Sessions of shop')");
         assertThat(browser.run("return location.href").asText()).isEqualTo(page());
     }
 

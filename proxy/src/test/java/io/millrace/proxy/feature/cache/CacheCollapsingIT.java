@@ -1,30 +1,30 @@
 package io.millrace.proxy.feature.cache;
 
-import static io.millrace.proxy.feature.cache.CachedSite.chunk;
 import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
+import static io.millrace.proxy.feature.cache.CachedSite.chunk;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.Answers;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.WireResponse;
-import java.util.List;
-import io.millrace.proxy.testing.RawClient;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.millrace.proxy.feature.cache.CachedSite.Held;
+import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.WireResponse;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Concurrent misses, and bodies that arrive while clients read them. */
 final class CacheCollapsingIT {
@@ -117,7 +117,10 @@ final class CacheCollapsingIT {
         for (RawClient client : clients) {
             ByteArrayOutputStream rest = new ByteArrayOutputStream();
             client.drainTo(rest);
-            assertThat(rest.toByteArray()).asString().doesNotContain("0\r\n\r\n").hasSizeLessThan(11);
+            assertThat(rest.toByteArray())
+                    .asString()
+                    .doesNotContain("0\r\n\r\n")
+                    .hasSizeLessThan(11);
         }
         site.respond("whole", FRESH);
         assertThat(site.get("/").text()).isEqualTo("whole");
@@ -148,10 +151,11 @@ final class CacheCollapsingIT {
         Held first = begin(0);
         site.respond("changed", "");
         // A URL whose hash code ends like that of the fill's.
-        site.node.exchange("DELETE /%s HTTP/1.1\r\nHost: a\r\n\r\n".formatted(IntStream.range(0, 1 << 20)
-                .filter(i -> ((("a/" + i).hashCode() ^ "a/".hashCode()) & 1023) == 0)
-                .findFirst()
-                .orElseThrow()));
+        site.node.exchange("DELETE /%s HTTP/1.1\r\nHost: a\r\n\r\n"
+                .formatted(IntStream.range(0, 1 << 20)
+                        .filter(i -> ((("a/" + i).hashCode() ^ "a/".hashCode()) & 1023) == 0)
+                        .findFirst()
+                        .orElseThrow()));
         first.connection().send(Answers.ok("old", FRESH + "Age: 5\r\n"));
         assertThat(clients.get(0).response().fields().one("Age")).isEqualTo("5");
         assertThat(site.get("/").text()).isEqualTo("old");
@@ -167,8 +171,9 @@ final class CacheCollapsingIT {
         String rest = CachedSite.noise(1, 3 << 20);
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            List<Future<WireResponse>> responses =
-                    clients.stream().map(client -> threads.submit(() -> client.response())).toList();
+            List<Future<WireResponse>> responses = clients.stream()
+                    .map(client -> threads.submit(() -> client.response()))
+                    .toList();
             first.connection().send(chunk(rest) + chunk(""));
             for (Future<WireResponse> response : responses) {
                 assertThat(response.get().text().equals("a" + rest)).isTrue();
@@ -189,7 +194,8 @@ final class CacheCollapsingIT {
         clients.remove(0).reset();
         site.respond("new", FRESH);
         clients.add(site.begin("/"));
-        assertThat(clients.get(0).reader().responseHead().fields().one("Cache-Status")).doesNotContain("collapsed");
+        assertThat(clients.get(0).reader().responseHead().fields().one("Cache-Status"))
+                .doesNotContain("collapsed");
         Await.until("the backend request ends", () -> first.connection().seenEndingOrNull() != null);
     }
 
@@ -197,7 +203,8 @@ final class CacheCollapsingIT {
     void anEventStreamIsNotStoredAndEndsWithItsClient() throws Exception {
         Held first = begin(0);
         first.connection().send(CHUNKED.replace(FRESH, FRESH + "Content-Type: text/event-stream; charset=utf-8\r\n"));
-        assertThat(clients.get(0).reader().responseHead().fields().one("Cache-Status")).doesNotContain("stored");
+        assertThat(clients.get(0).reader().responseHead().fields().one("Cache-Status"))
+                .doesNotContain("stored");
         clients.remove(0).reset();
         Await.until("the backend request ends", () -> first.connection().seenEndingOrNull() != null);
     }
@@ -211,7 +218,8 @@ final class CacheCollapsingIT {
         clients.get(0).reader().responseHead();
         site.respond("own", FRESH);
         clients.add(site.begin("/"));
-        assertThat(clients.get(1).reader().responseHead().fields().one("Cache-Status")).doesNotContain("collapsed");
+        assertThat(clients.get(1).reader().responseHead().fields().one("Cache-Status"))
+                .doesNotContain("collapsed");
     }
 
     @Test

@@ -5,21 +5,21 @@ import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
-import java.io.IOException;
-import java.util.stream.IntStream;
 import io.millrace.proxy.testing.Answers;
-import org.junit.jupiter.api.Test;
 import io.millrace.proxy.testing.BothVersions;
-import java.util.stream.Stream;
-import java.util.List;
-import io.millrace.proxy.testing.WireResponse;
 import io.millrace.proxy.testing.RawClient;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the cache stores, and for whom. */
@@ -119,7 +119,10 @@ final class CacheIT {
         site.respond(request -> Answers.ok("to " + request.fields().all("X-Forwarded-Host"), FRESH));
         site.get(path, "X-Forwarded-Host: evil.example");
         assertThat(site.get(path).text()).doesNotContain("evil");
-        assertThat(site.node.exchange("GET " + path + " HTTP/1.1\r\nHost: b\r\n\r\n").fields().one("Cache-Status"))
+        assertThat(site.node
+                        .exchange("GET " + path + " HTTP/1.1\r\nHost: b\r\n\r\n")
+                        .fields()
+                        .one("Cache-Status"))
                 .contains("uri-miss");
     }
 
@@ -165,7 +168,9 @@ final class CacheIT {
             assertThat(response.status()).isEqualTo(status);
             assertThat(response.text()).isEqualTo(body);
         }
-        assertThat(site.requests).singleElement().matches(request -> !request.fields().has("Range"));
+        assertThat(site.requests)
+                .singleElement()
+                .matches(request -> !request.fields().has("Range"));
     }
 
     @Test
@@ -175,7 +180,9 @@ final class CacheIT {
                 : Answers.ok("abc"));
         assertThat(site.get(path, "Range: bytes=1-1").text()).isEqualTo("b");
         assertThat(site.get(path, "Range: bytes=1-1").text()).isEqualTo("b");
-        assertThat(site.requests).as("only the first request tries the whole response").hasSize(3);
+        assertThat(site.requests)
+                .as("only the first request tries the whole response")
+                .hasSize(3);
     }
 
     @Test
@@ -202,14 +209,16 @@ final class CacheIT {
         site.respond(text, FRESH + "Content-Type: text/plain\r\n");
         assertThat(site.get("/zip" + path, "Accept-Encoding: gzip").body()).hasSizeLessThan(200);
         assertThat(site.get("/zip" + path).text()).isEqualTo(text);
-        assertThat(site.get("/zip" + path, "Accept-Encoding: gzip").fields().one("Content-Encoding")).isEqualTo("gzip");
+        assertThat(site.get("/zip" + path, "Accept-Encoding: gzip").fields().one("Content-Encoding"))
+                .isEqualTo("gzip");
         assertThat(site.requests).hasSize(1);
     }
 
     @Test
     void servesPipelinedHitsAndMissesInOrder() throws IOException {
         site.respond(request -> Answers.ok(request.target(), request.target().endsWith("0") ? "" : FRESH));
-        List<String> targets = IntStream.range(0, 12).mapToObj(i -> path + "?" + i % 3).toList();
+        List<String> targets =
+                IntStream.range(0, 12).mapToObj(i -> path + "?" + i % 3).toList();
         try (RawClient client = site.node.connect()) {
             client.send(targets.stream().map(CachedSite::request).collect(Collectors.joining()));
             for (String target : targets) {

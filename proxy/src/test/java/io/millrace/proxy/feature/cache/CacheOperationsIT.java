@@ -1,39 +1,39 @@
 package io.millrace.proxy.feature.cache;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import io.millrace.proxy.testing.TestTransport;
-import java.io.IOException;
-import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.testing.Background;
-import io.millrace.proxy.node.InProcessUpgrade;
-import io.millrace.proxy.testing.RecordingBackend;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Tag;
-import io.millrace.proxy.testing.Answers;
-import io.millrace.proxy.node.UpgradedNode;
-import io.millrace.proxy.control.admin.AdminNode;
-import io.millrace.proxy.testing.BackendScript;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.cli.Commands;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.lab.Browser;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.node.InProcessUpgrade;
 import io.millrace.proxy.node.Node;
+import io.millrace.proxy.node.UpgradedNode;
+import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.TestTransport;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cache as an operator sees it: status, metrics, purges, drills, upgrades and the console. */
@@ -58,7 +58,8 @@ class CacheOperationsIT {
                 ? "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"
                 : Answers.ok(
                         Integer.toString(responses.incrementAndGet()),
-                        "Cache-Control: max-age=600\r\nAge: " + (request.target().startsWith("/old/") ? 700 : 0) + "\r\n")));
+                        "Cache-Control: max-age=600\r\nAge: "
+                                + (request.target().startsWith("/old/") ? 700 : 0) + "\r\n")));
     }
 
     @AfterEach
@@ -84,7 +85,8 @@ class CacheOperationsIT {
 
     private static String send(Node node, String method, String target) throws IOException {
         try (RawClient client = RawClient.connect(node.addresses("web").get(0))) {
-            return client.exchange(method + " " + target + " HTTP/1.1\r\nHost: a\r\n\r\n").text();
+            return client.exchange(method + " " + target + " HTTP/1.1\r\nHost: a\r\n\r\n")
+                    .text();
         }
     }
 
@@ -98,7 +100,9 @@ class CacheOperationsIT {
         List<String> bodies = new ArrayList<>();
         for (String target : targets) {
             bodies.add(get(node, target));
-            Await.until(target + " is stored", () -> !store.variants("a" + target, 0).isEmpty());
+            Await.until(
+                    target + " is stored",
+                    () -> !store.variants("a" + target, 0).isEmpty());
         }
         return bodies;
     }
@@ -106,7 +110,8 @@ class CacheOperationsIT {
     private int ctl(AdminNode node, String words) {
         output.getBuffer().setLength(0);
         PrintWriter out = new PrintWriter(output, true);
-        String line = "ctl " + words + " --address 127.0.0.1:" + node.admin().address().getPort();
+        String line = "ctl " + words + " --address 127.0.0.1:"
+                + node.admin().address().getPort();
         return Commands.execute(out, out, line.split(" "));
     }
 
@@ -128,7 +133,9 @@ class CacheOperationsIT {
                 .contains("cache: 2 responses in ", " of 4.0 MiB; served 2 of 4 requests (50 %), 1 stale in place")
                 .contains("pool app: the cache serves stale responses in place of errors");
         CacheStore store = node.node().context().part(NodeCache.class).store();
-        assertThat(CacheReport.of(store, NanoClock.now() + TimeUnit.SECONDS.toNanos(11)).failingPools()).isEmpty();
+        assertThat(CacheReport.of(store, NanoClock.now() + TimeUnit.SECONDS.toNanos(11))
+                        .failingPools())
+                .isEmpty();
         assertThat(metrics(node))
                 .contains("millrace_cache_requests_total{outcome=\"miss\"} 2", "millrace_cache_entries 2")
                 .contains("millrace_cache_pool_served_total{pool=\"app\"} 2")
@@ -190,7 +197,9 @@ class CacheOperationsIT {
         String peer = "127.0.0.1:" + ReservedPort.next();
         AdminNode node = start("n0", "cluster: { bind: %s, peers: [ %s ], ready-within: 1s }".formatted(peer, peer));
 
-        assertThat(node.change("/cache/purge", "{\"prefix\": \"/\"}").at("/warnings/0").asText())
+        assertThat(node.change("/cache/purge", "{\"prefix\": \"/\"}")
+                        .at("/warnings/0")
+                        .asText())
                 .contains("other nodes keep their responses", "--scope cluster");
         for (String scope : List.of("node", "cluster")) {
             JsonNode purged = node.change("/cache/purge", "{\"prefix\": \"/\", \"scope\": \"" + scope + "\"}");
@@ -256,7 +265,8 @@ class CacheOperationsIT {
             });
             browser.look(1440, 900, "light");
             browser.open("http://127.0.0.1:" + node.admin().address().getPort() + "/");
-            browser.await("/100.% of \\d+ req.*\\d req.s for app.*2 stored/.test(document.getElementById('cache')?.textContent)");
+            browser.await(
+                    "/100.% of \\d+ req.*\\d req.s for app.*2 stored/.test(document.getElementById('cache')?.textContent)");
             browser.await("document.getElementById('findings').textContent.includes('stale responses')");
             browser.photograph(Path.of("target", "console", "cache.png"));
         }

@@ -5,17 +5,17 @@ import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.RawClient;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.feature.cache.CachedSite.Held;
 import io.millrace.proxy.testing.Answers;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.RawClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.millrace.proxy.feature.cache.CachedSite.Held;
 
 /** Stale responses while a backend is slow, fails or is gone, and fresh ones after its return. */
 final class CacheOutageIT {
@@ -48,7 +48,8 @@ final class CacheOutageIT {
     @ParameterizedTest
     @CsvSource({"GET", "HEAD"})
     void aResponseIsRefreshedAtMostOnceASecond(String method) throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: { stale-while-revalidate: 1h, stale-if-error: 0s }");
+        try (CachedSite site =
+                        CachedSite.start("pool: app, cache: { stale-while-revalidate: 1h, stale-if-error: 0s }");
                 RawClient client = site.node.connect()) {
             site.respond("old", EXPIRED);
             site.get("/");
@@ -158,7 +159,8 @@ final class CacheOutageIT {
 
     @Test
     void aStaleResponseDoesNotWaitForARestart() throws Exception {
-        String config = CachedSite.config("", "pool: app, cache: on").replace("name: app,", "name: app, connect-retry: { window: 1m },");
+        String config = CachedSite.config("", "pool: app, cache: on")
+                .replace("name: app,", "name: app, connect-retry: { window: 1m },");
         try (CachedSite site = new CachedSite(1, config)) {
             site.respond("old", EXPIRED + "Connection: close\r\n");
             site.get("/");

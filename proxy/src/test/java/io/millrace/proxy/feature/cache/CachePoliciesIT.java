@@ -5,13 +5,13 @@ import static io.millrace.proxy.feature.cache.CachedSite.config;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.RawClient;
-import io.millrace.proxy.testing.Answers;
-import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cache beside guards, session affinity, the access log and reloads. */
@@ -19,7 +19,8 @@ final class CachePoliciesIT {
 
     @Test
     void forwardAuthenticationGuardsHitsAndItsUsersShareOnlyPublicResponses() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on, auth: { forward: { pool: app, path: /auth } }")) {
+        try (CachedSite site =
+                CachedSite.start("pool: app, cache: on, auth: { forward: { pool: app, path: /auth } }")) {
             site.respond(request -> {
                 String user = String.join("", request.fields().all("X-Ticket"));
                 if (request.target().equals("/auth")) {
@@ -38,7 +39,8 @@ final class CachePoliciesIT {
     @Test
     void aRequestThatOutlivesItsClientStillTellsTheBackendItsAddress() throws Exception {
         String pool = "name: app, proxy-protocol: v1, limits: { per-endpoint: 1 },";
-        try (CachedSite site = new CachedSite(1, config("", "pool: app, cache: on").replace("name: app,", pool))) {
+        try (CachedSite site =
+                new CachedSite(1, config("", "pool: app, cache: on").replace("name: app,", pool))) {
             site.backend.script(BackendConnection::ending);
             try (RawClient first = site.begin("/first")) {
                 BackendConnection busy = site.backend.connection(0);
@@ -65,27 +67,35 @@ final class CachePoliciesIT {
 
     @Test
     void aTrustedProxysHostAndSchemeArePartOfTheKeyButItsClientIsNot() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on, forwarded: { trusted-proxies: [ 127.0.0.1 ] }")) {
+        try (CachedSite site =
+                CachedSite.start("pool: app, cache: on, forwarded: { trusted-proxies: [ 127.0.0.1 ] }")) {
             site.respond("page", FRESH);
             site.get("/", "X-Forwarded-Host: evil.example");
             site.get("/", "X-Forwarded-Proto: https");
             site.get("/", "Forwarded: for=192.0.2.1;host=b");
             assertThat(status(site.get("/"))).contains("vary-miss");
-            assertThat(status(site.get("/", "Forwarded: for=\"[2001:db8::1]:80\";host=b"))).isEqualTo("hit");
+            assertThat(status(site.get("/", "Forwarded: for=\"[2001:db8::1]:80\";host=b")))
+                    .isEqualTo("hit");
             assertThat(site.requests).hasSize(4);
         }
     }
 
     @Test
     void theAffinityCookieIsNeitherStoredNorAReasonNotToStore() throws Exception {
-        String text = config("", "pool: app, cache: { default-ttl: 1m }").replace("name: app,", "name: app, affinity: { cookie: { name: LB } },");
+        String text = config("", "pool: app, cache: { default-ttl: 1m }")
+                .replace("name: app,", "name: app, affinity: { cookie: { name: LB } },");
         try (CachedSite site = new CachedSite(1, text)) {
             site.respond("page", "");
-            String cookie = "Cookie: " + site.get("/").fields().one("Set-Cookie").split(";", -1)[0];
+            String cookie =
+                    "Cookie: " + site.get("/").fields().one("Set-Cookie").split(";", -1)[0];
             assertThat(site.get("/").fields().has("Set-Cookie")).isFalse();
             assertThat(status(site.get("/", cookie))).isEqualTo("hit");
-            assertThat(site.get("/other", cookie).fields().has("Set-Cookie")).as("the binding is kept").isFalse();
-            assertThat(site.requests).hasSize(2).noneMatch(request -> request.fields().has("Cookie"));
+            assertThat(site.get("/other", cookie).fields().has("Set-Cookie"))
+                    .as("the binding is kept")
+                    .isFalse();
+            assertThat(site.requests)
+                    .hasSize(2)
+                    .noneMatch(request -> request.fields().has("Cookie"));
         }
     }
 
@@ -99,7 +109,8 @@ final class CachePoliciesIT {
             site.respond("page", FRESH);
             site.get("/");
             site.get("/");
-            miss = "200 4 cache:miss " + site.backend.address() + " " + site.requests.get(0).fields().one("X-Request-Id");
+            miss = "200 4 cache:miss " + site.backend.address() + " "
+                    + site.requests.get(0).fields().one("X-Request-Id");
         }
         assertThat(Files.readAllLines(log))
                 .satisfiesExactly(

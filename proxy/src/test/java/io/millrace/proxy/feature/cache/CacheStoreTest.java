@@ -2,21 +2,21 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.List;
-import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.stream.IntStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The memory of the cache. */
 final class CacheStoreTest {
@@ -100,9 +100,13 @@ final class CacheStoreTest {
     @Test
     void oneUrlKeepsItsLatestVariants() {
         for (int i = 0; i < 100; i++) {
-            put("a/", new Variant.Scope("route", "pool", false, "x-host:" + i / 2), 10).close();
+            put("a/", new Variant.Scope("route", "pool", false, "x-host:" + i / 2), 10)
+                    .close();
         }
-        assertThat(store.variants("a/", 0)).hasSize(32).extracting(each -> each.variant).doesNotHaveDuplicates();
+        assertThat(store.variants("a/", 0))
+                .hasSize(32)
+                .extracting(each -> each.variant)
+                .doesNotHaveDuplicates();
     }
 
     @Test
@@ -130,7 +134,8 @@ final class CacheStoreTest {
                     got.get(turn).writeBytes(bytes);
                     readers.get(turn).skip(bytes.length);
                 }
-                int lag = source.readerIndex() - Math.min(got.get(0).size(), got.get(1).size());
+                int lag = source.readerIndex()
+                        - Math.min(got.get(0).size(), got.get(1).size());
                 assertThat(lag).as("seed %d", seed).isLessThan(SIZE / 4);
             }
             body.finish(StoredBody.State.COMPLETE);

@@ -56,7 +56,10 @@ class CacheTransferTest {
                 new HeaderLines(List.of(new HeaderLines.Line("ETag", "\"é: 1\""), new HeaderLines.Line("Empty", "")));
         Variant variant = new Variant(
                 new Variant.Scope(route, "app", true, "x-host:b\n"), List.of(HeaderName.of("Lang")), List.of(language));
-        old.put(url, new StoredResponse(203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, length), () -> false);
+        old.put(
+                url,
+                new StoredResponse(203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, length),
+                () -> false);
         body.release();
     }
 
@@ -90,7 +93,8 @@ class CacheTransferTest {
                 .usingRecursiveComparison()
                 .ignoringFields("body")
                 .isEqualTo(old.variants("a/ü", 0));
-        assertThat(bytes(next.variants("a/ü", 0).get(0))).isEqualTo(bytes(old.variants("a/ü", 0).get(0)));
+        assertThat(bytes(next.variants("a/ü", 0).get(0)))
+                .isEqualTo(bytes(old.variants("a/ü", 0).get(0)));
         assertThat(messageBytes).allMatch(bytes -> bytes < 300_000);
     }
 

@@ -2,24 +2,24 @@ package io.millrace.proxy.feature.cache;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.stream.Stream;
-import io.millrace.proxy.testing.RecordingBackend;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.testing.WireRequest;
-import java.io.IOException;
-import io.millrace.proxy.testing.WireResponse;
-import java.util.Random;
-import java.util.Objects;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendConnection;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.millrace.proxy.testing.TestNode;
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import java.util.List;
 import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.WireRequest;
+import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A node with a cache in front of one backend, whose responses the test writes. */
 final class CachedSite implements AutoCloseable {
@@ -100,7 +100,10 @@ final class CachedSite implements AutoCloseable {
     }
 
     static String status(WireResponse response) {
-        return response.fields().one("Cache-Status").replaceFirst("; ttl=-?\\d+", "").replace("millrace; ", "");
+        return response.fields()
+                .one("Cache-Status")
+                .replaceFirst("; ttl=-?\\d+", "")
+                .replace("millrace; ", "");
     }
 
     static String chunk(String text) {

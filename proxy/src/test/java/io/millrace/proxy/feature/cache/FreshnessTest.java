@@ -2,13 +2,13 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import java.util.HashMap;
-import java.util.Random;
-import java.util.Locale;
-import java.time.Instant;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,7 +54,9 @@ final class FreshnessTest {
                 header.append(name).append(quoted ? "=\"" + value + "\"" : value.isEmpty() ? "" : "=" + value);
                 header.append(text(random, " \t", random.nextInt(2))).append(text(random, ",", 1 + random.nextInt(2)));
             }
-            assertThat(Directives.parse(header.toString()).byName()).as("seed %d", seed).isEqualTo(expected);
+            assertThat(Directives.parse(header.toString()).byName())
+                    .as("seed %d", seed)
+                    .isEqualTo(expected);
         }
     }
 
@@ -63,8 +65,8 @@ final class FreshnessTest {
         for (long seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             String noise = text(random, "max-age=09\"\\,;+ \u00ff", random.nextInt(24));
-            Freshness freshness = of("Age: " + noise + "~Expires: " + noise
-                    + "~Cache-Control: " + noise + "~Cache-Control: private");
+            Freshness freshness =
+                    of("Age: " + noise + "~Expires: " + noise + "~Cache-Control: " + noise + "~Cache-Control: private");
             assertThat(freshness.shareable()).as("seed %d", seed).isFalse();
         }
     }
@@ -76,7 +78,15 @@ final class FreshnessTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"other, a:81/dir/other", "/x?y, a:81/x?y", "https://A:81, a:81/", "http://b/x,", "//a/x,", "mailto:x,", "a b,"})
+    @CsvSource({
+        "other, a:81/dir/other",
+        "/x?y, a:81/x?y",
+        "https://A:81, a:81/",
+        "http://b/x,",
+        "//a/x,",
+        "mailto:x,",
+        "a b,"
+    })
     void aLocationInvalidatesOnlyOnItsOwnHost(String reference, String expected) {
         assertThat(RouteCache.sameHostUrl("a:81/dir/page?q=|", reference)).isEqualTo(expected);
     }

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.cache;
 
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import java.util.stream.Stream;
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Which stale response is refreshed while a pool fails. */
 final class PoolBreakerTest {
@@ -21,7 +21,8 @@ final class PoolBreakerTest {
     @Test
     void popularPagesThatStayBrokenLeaveAttemptsForARareOne() {
         PoolBreaker breaker = new PoolBreaker();
-        List<StoredResponse> broken = Stream.generate(PoolBreakerTest::response).limit(5).toList();
+        List<StoredResponse> broken =
+                Stream.generate(PoolBreakerTest::response).limit(5).toList();
         StoredResponse rare = response();
         broken.forEach(each -> breaker.onFailure(each, 0));
         assertThat(breaker.open()).isTrue();

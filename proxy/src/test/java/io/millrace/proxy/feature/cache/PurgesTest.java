@@ -2,23 +2,23 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
-import io.millrace.proxy.config.OverrideScope;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.control.decision.OnDemandThread;
-import java.util.Set;
-import java.util.List;
-import io.millrace.proxy.control.decision.DecisionRefusedException;
-import java.io.IOException;
-import io.millrace.proxy.net.loop.Clocks;
-import java.io.UncheckedIOException;
-import io.millrace.proxy.control.decision.Edit;
-import io.millrace.sessionsync.shared.SharedRecord;
-import java.util.HashSet;
-import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.decision.DecisionRefusedException;
+import io.millrace.proxy.control.decision.Decisions;
+import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.proxy.net.loop.Clocks;
+import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 class PurgesTest {
 
@@ -31,7 +31,12 @@ class PurgesTest {
 
         Member(String name) {
             decisions = new Decisions(name, "site", null, OnDemandThread.named("decisions"), Clocks.SYSTEM);
-            purges = new Purges(decisions, matches -> Set.copyOf(urls).stream().filter(matches).filter(urls::remove).count());
+            purges = new Purges(
+                    decisions,
+                    matches -> Set.copyOf(urls).stream()
+                            .filter(matches)
+                            .filter(urls::remove)
+                            .count());
             try {
                 decisions.open();
             } catch (IOException e) {

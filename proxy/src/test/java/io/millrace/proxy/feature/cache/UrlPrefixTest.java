@@ -3,11 +3,11 @@ package io.millrace.proxy.feature.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,10 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UrlPrefixTest {
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             https://example.com/a/     | example.com/a/b?c      | example.com/a
             HTTP://Example.COM         | EXAMPLE.com:8080/      | example.com.evil/
             example.com/a              | example.com./ab        | example.com/A
@@ -40,11 +37,27 @@ class UrlPrefixTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", "*", "*.example.com", "/a/*.css", "/a b", "/a\n", "/a#b", "ftp://a/", "https://", "http:///a",
-                "ann@a/", "a:0", "a:65536", "a:b/", "bücher.example", "?q"
+                "",
+                "*",
+                "*.example.com",
+                "/a/*.css",
+                "/a b",
+                "/a\n",
+                "/a#b",
+                "ftp://a/",
+                "https://",
+                "http:///a",
+                "ann@a/",
+                "a:0",
+                "a:65536",
+                "a:b/",
+                "bücher.example",
+                "?q"
             })
     void refusesWhatIsNoPrefix(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> UrlPrefix.parse(text)).withMessageContaining("(expected: ");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> UrlPrefix.parse(text))
+                .withMessageContaining("(expected: ");
     }
 
     @Test
@@ -56,7 +69,8 @@ class UrlPrefixTest {
 
     @Test
     void otherNodesReadAPrefixAsItsWriterDid() {
-        List<String> parts = List.of("http://", "https://", "a", "B", ".", "/", ":", "80", "443", "%", "é", "?", "*", "[::1]");
+        List<String> parts =
+                List.of("http://", "https://", "a", "B", ".", "/", ":", "80", "443", "%", "é", "?", "*", "[::1]");
         Random random = new Random(35);
         List<UrlPrefix> accepted = new ArrayList<>();
         for (int run = 0; run < 5_000; run++) {

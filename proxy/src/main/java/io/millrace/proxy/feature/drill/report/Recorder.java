@@ -1,19 +1,19 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.feature.drill.report.DrillReport.CacheUse;
-import java.util.Objects;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.manager.TrafficStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillPlan;
+import io.millrace.proxy.feature.drill.report.DrillReport.CacheUse;
 import io.millrace.proxy.feature.links.LinkLoss;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;

@@ -1,10 +1,9 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.feature.drill.report.DrillReport.CacheUse;
-import java.util.Objects;
 import io.millrace.proxy.feature.capacity.Prediction;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
+import io.millrace.proxy.feature.drill.report.DrillReport.CacheUse;
 import io.millrace.proxy.feature.drill.report.DrillReport.NodeResult;
 import io.millrace.proxy.feature.drill.report.DrillReport.RequestCounts;
 import io.millrace.proxy.feature.drill.report.DrillReport.ShiftTimes;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -169,8 +169,10 @@ final class ReportBuilder {
 
     /** The total is interpolated, so it may be a little below what the nodes have counted. */
     private @Nullable CacheUse cacheUse(long total) {
-        CacheUse sum =
-                totals.recordings().map(Recording::cache).filter(Objects::nonNull).reduce(CacheUse.NONE, CacheUse::plus);
+        CacheUse sum = totals.recordings()
+                .map(Recording::cache)
+                .filter(Objects::nonNull)
+                .reduce(CacheUse.NONE, CacheUse::plus);
         long served = Math.min(total, sum.served());
         return served == 0 ? null : new CacheUse(served, Math.min(served, sum.staleOnError()));
     }

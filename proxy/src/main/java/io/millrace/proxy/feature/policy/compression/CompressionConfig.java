@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import java.util.stream.Collectors;
-import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.traffic.policy.ContentCoding;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  * @param types media types in lower case, each with at most one {@code *}; empty if compression is off
  */
 @NullMarked
-record CompressionConfig(List<ContentCoding> encodings, List<String> types, int minBytes, int level) implements PolicyConfig {
+record CompressionConfig(List<ContentCoding> encodings, List<String> types, int minBytes, int level)
+        implements PolicyConfig {
 
     static final CompressionConfig OFF = new CompressionConfig(List.of(), List.of(), 0, 0);
 

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import io.millrace.proxy.traffic.policy.ContentCoding;
-import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.config.KeepingOff;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.ListType;
@@ -11,6 +9,8 @@ import io.millrace.proxy.config.ScalarType;
 import io.millrace.proxy.config.Scalars;
 import io.millrace.proxy.config.Section;
 import io.millrace.proxy.config.Values;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -80,7 +80,10 @@ public final class CompressionSpec extends PolicyType<Optional<Values>, Compress
 
     private static List<ContentCoding> encodings(Values compression) {
         return compression.says(ENCODINGS)
-                ? compression.items(ENCODINGS).stream().map(Located::value).distinct().toList()
+                ? compression.items(ENCODINGS).stream()
+                        .map(Located::value)
+                        .distinct()
+                        .toList()
                 : List.of(ContentCoding.ZSTD, ContentCoding.BROTLI, ContentCoding.GZIP);
     }
 

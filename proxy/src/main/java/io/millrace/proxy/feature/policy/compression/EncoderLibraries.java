@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import java.util.ArrayList;
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import io.millrace.proxy.traffic.policy.BodyTransform;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.File;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,20 +1,20 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.traffic.policy.ByteRange;
-import java.util.concurrent.RejectedExecutionException;
 import io.millrace.proxy.net.loop.Deadline;
-import io.millrace.proxy.traffic.policy.FileSink;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.SendableFile;
 import io.millrace.proxy.traffic.policy.BodySink;
-import org.slf4j.Logger;
-import java.util.concurrent.TimeUnit;
-import java.io.IOException;
 import io.millrace.proxy.traffic.policy.BodySource;
-import org.slf4j.LoggerFactory;
+import io.millrace.proxy.traffic.policy.ByteRange;
+import io.millrace.proxy.traffic.policy.FileSink;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import io.netty.buffer.ByteBuf;
-import io.millrace.proxy.net.socket.SendableFile;
-import io.millrace.proxy.net.loop.Worker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One download of a range of a large file: by {@code sendfile} where the connection has it, else from memory while the
@@ -91,7 +91,8 @@ final class FileBody extends Deadline implements BodySource {
     private void sendFile(SendableFile from, boolean justRead, BodySink sink, FileSink direct) {
         sentFromFile = true;
         long last = end - 1;
-        long cachedEnd = justRead ? end : worker.nowNanos() - prefetchedNanos < PREFETCH_VALID_NANOS ? prefetchedEnd : 0;
+        long cachedEnd =
+                justRead ? end : worker.nowNanos() - prefetchedNanos < PREFETCH_VALID_NANOS ? prefetchedEnd : 0;
         if (position >= cachedEnd) {
             prefetch(sink);
         } else if (position < last) {

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.policy.files;
 
 import io.millrace.proxy.traffic.wire.RequestHead;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.Arrays;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that a lookup depends on: the route, the path after any rewrite, and whether the requested path ends with a slash.

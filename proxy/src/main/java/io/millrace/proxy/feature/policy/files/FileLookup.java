@@ -1,21 +1,21 @@
 package io.millrace.proxy.feature.policy.files;
 
-import org.slf4j.Logger;
-import java.util.Objects;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.policy.ContentCoding;
-import java.util.ArrayList;
+import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
 import io.millrace.proxy.feature.policy.files.LookupResult.Outcome;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.netty.buffer.ByteBuf;
-import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds and opens the file for a path below the roots of one route. Threading: immutable; runs on a file thread. */
 @NullMarked

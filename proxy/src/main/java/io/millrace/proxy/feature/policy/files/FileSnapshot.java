@@ -1,9 +1,5 @@
 package io.millrace.proxy.feature.policy.files;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import io.millrace.proxy.net.socket.SendableFile;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -11,6 +7,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A copy of a hot file in a nameless file in memory. Nobody writes to it, so it leaves in one system call, without

@@ -1,20 +1,20 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.traffic.policy.ByteRange;
-import java.io.IOException;
-import io.millrace.proxy.net.loop.WallClock;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.traffic.policy.LocalResponse;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.config.MediaTypes;
-import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
 import io.millrace.proxy.feature.policy.files.FileVersion.Conditions;
-import io.netty.buffer.ByteBuf;
+import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.policy.ByteRange;
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file or one of its precompressed forms, and the responses that it gives. A small one is in memory. A large one is
@@ -139,8 +139,10 @@ final class FileVariant {
         }
         LocalResponse.Builder response = withHeaders(206).header("Content-Range", part.contentRange(size()));
         return file == null
-                ? response.body(retainContent().slice((int) part.start(), (int) part.length())).build()
-                : response.body(new FileBody(request.worker(), this, file.retain(), part), part.length()).build();
+                ? response.body(retainContent().slice((int) part.start(), (int) part.length()))
+                        .build()
+                : response.body(new FileBody(request.worker(), this, file.retain(), part), part.length())
+                        .build();
     }
 
     private LocalResponse whole(Worker worker) {

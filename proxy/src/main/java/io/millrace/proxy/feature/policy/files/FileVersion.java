@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.traffic.wire.RequestHead;
-import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.DateText;
+import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.time.Instant;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;

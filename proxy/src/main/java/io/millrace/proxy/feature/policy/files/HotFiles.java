@@ -1,19 +1,19 @@
 package io.millrace.proxy.feature.policy.files;
 
+import io.millrace.proxy.net.loop.BufferMemory;
+import io.millrace.proxy.net.loop.Deadline;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.MemoryHolder;
-import java.util.concurrent.TimeUnit;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import io.millrace.proxy.net.loop.BufferMemory;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import org.jspecify.annotations.NullMarked;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import io.millrace.proxy.net.loop.HolderState;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import io.millrace.proxy.net.loop.Footprint;
-import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.net.loop.Deadline;
-import java.util.Iterator;
 
 /**
  * One worker's lookups of the last second. A request shortly before a result

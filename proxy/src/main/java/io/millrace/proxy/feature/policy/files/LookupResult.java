@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.policy.files;
 
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
 import io.millrace.proxy.traffic.policy.AcceptedEncodings;
 import io.millrace.proxy.traffic.policy.ContentCoding;
-import java.util.ArrayList;
 import io.millrace.proxy.traffic.policy.Request;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** What a {@link FileLookup} has found. Threading: made on a file thread, then owned by one worker. */
 @NullMarked

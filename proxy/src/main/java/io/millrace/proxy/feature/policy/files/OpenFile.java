@@ -1,19 +1,11 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.net.transfer.NioDescriptors;
-import java.util.Map;
-import org.slf4j.Logger;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
+import io.millrace.proxy.net.socket.SendableFile;
+import io.millrace.proxy.net.transfer.NioDescriptors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.millrace.proxy.net.socket.SendableFile;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -21,6 +13,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One version of a file, open for reading. Not memory-mapped: a truncation would fault the reader.
@@ -135,9 +135,10 @@ final class OpenFile {
      */
     void check(boolean stillNamed) throws IOException {
         BasicFileAttributes now = attributesNow();
-        boolean unchanged = (now != null && Objects.equals(now.fileKey(), entry.attributes().fileKey()))
-                ? isSameVersion(now, entry.attributes())
-                : !stillNamed && isUnchangedWithoutName();
+        boolean unchanged =
+                (now != null && Objects.equals(now.fileKey(), entry.attributes().fileKey()))
+                        ? isSameVersion(now, entry.attributes())
+                        : !stillNamed && isUnchangedWithoutName();
         if (!unchanged) {
             throw new ChangedException();
         }

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.policy.files;
 
 import io.millrace.proxy.config.ActionConfig;
-import java.util.stream.Collectors;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.stream.Stream;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code static} action.

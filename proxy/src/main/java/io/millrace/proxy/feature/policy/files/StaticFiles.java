@@ -1,25 +1,25 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.traffic.policy.PolicyScope;
-import io.millrace.proxy.traffic.policy.LocalResponse;
-import io.millrace.proxy.traffic.policy.LocalAction;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.traffic.policy.PolicyCounter;
-import io.millrace.proxy.traffic.policy.ProxyAction;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.traffic.policy.PolicyContext;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.Decision;
-import io.millrace.proxy.traffic.policy.Request;
-import io.millrace.proxy.traffic.policy.Pause;
 import io.millrace.proxy.traffic.policy.Forward;
+import io.millrace.proxy.traffic.policy.LocalAction;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.Pause;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.ProxyAction;
+import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.Method;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Responds with the file that the request path names below a root directory. Threading: any worker. */
 @NullMarked

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.config.CrossChecks;
 import io.millrace.proxy.config.FileRef;
 import io.millrace.proxy.config.FileType;
@@ -16,6 +15,7 @@ import io.millrace.proxy.config.Section;
 import io.millrace.proxy.config.ShortForm;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.net.socket.Descriptors;
+import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -95,7 +95,8 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
     @Override
     public void check(Located<Values> files, Reading reading) {
         for (Located<FileRef> root : CrossChecks.present(files.value().items(ROOT))) {
-            if (!(Files.isDirectory(root.value().path()) && Files.isExecutable(root.value().path()))) {
+            if (!(Files.isDirectory(root.value().path())
+                    && Files.isExecutable(root.value().path()))) {
                 reading.refuse(
                         root.spot(),
                         Refused.printable(root.value().toString())

@@ -64,7 +64,8 @@ class ReportStoreTest {
         assertThat(reopened().all()).containsExactly(report(0, true));
 
         String recording = new String(ReportJson.write(new SimulatedNode().recording()), UTF_8);
-        assertThat(ReportJson.read(ReportJson.tree(withoutCache(recording).getBytes(UTF_8)), Recording.class).cache())
+        assertThat(ReportJson.read(ReportJson.tree(withoutCache(recording).getBytes(UTF_8)), Recording.class)
+                        .cache())
                 .isNull();
     }
 

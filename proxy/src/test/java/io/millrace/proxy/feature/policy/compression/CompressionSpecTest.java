@@ -2,11 +2,11 @@ package io.millrace.proxy.feature.policy.compression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.RouteMistakes;
+import io.millrace.proxy.traffic.policy.ContentCoding;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import io.millrace.proxy.traffic.policy.ContentCoding;
-import io.millrace.proxy.config.RouteMistakes;
-import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import java.util.Arrays;
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
 /** The libraries' own decoders. */

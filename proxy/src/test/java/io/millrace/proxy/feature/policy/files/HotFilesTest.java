@@ -3,23 +3,23 @@ package io.millrace.proxy.feature.policy.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.millrace.proxy.traffic.wire.HeadRules;
-import java.util.concurrent.TimeUnit;
-import io.millrace.proxy.traffic.wire.RequestHead;
-import java.io.IOException;
-import java.util.List;
-import java.io.UncheckedIOException;
-import io.millrace.proxy.net.loop.HolderState;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
 import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
+import io.millrace.proxy.net.loop.HolderState;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.traffic.wire.HeadRules;
+import io.millrace.proxy.traffic.wire.RequestHead;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lifetime and the limits of a worker's files in memory, on a clock that the test moves. */

@@ -3,26 +3,26 @@ package io.millrace.proxy.feature.policy.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.UncheckedIOException;
-import java.util.function.BooleanSupplier;
-import io.millrace.proxy.testing.RawClient;
-import java.util.Random;
-import io.millrace.proxy.testing.TestNode;
-import java.io.IOException;
-import java.util.Arrays;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.TestNode;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,7 +105,9 @@ final class LargeFilesIT {
     /** Reads no further than the head, with a receive buffer that holds little of the body. */
     private static RawClient beginDownload(String listener, String name) throws IOException {
         RawClient client = RawClient.connect(node.address(listener), 8192);
-        assertThat(client.send(request(name, "Connection: close\r\n")).response("HEAD").status())
+        assertThat(client.send(request(name, "Connection: close\r\n"))
+                        .response("HEAD")
+                        .status())
                 .isEqualTo(200);
         return client;
     }
@@ -197,7 +199,8 @@ final class LargeFilesIT {
         byte[] content = write("hot", MIB / 2);
         Await.until("a snapshot", () -> {
             try {
-                assertThat(Arrays.mismatch(node.exchange(request("hot", "")).body(), content)).isNegative();
+                assertThat(Arrays.mismatch(node.exchange(request("hot", "")).body(), content))
+                        .isNegative();
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
@@ -206,7 +209,8 @@ final class LargeFilesIT {
         try (RawClient client = beginDownload("web", "hot")) {
             Change.OVERWRITTEN.apply(root.resolve("hot"), content.length);
             byte[] received = rest(client);
-            assertThat(received.length < content.length || Arrays.equals(received, content)).isTrue();
+            assertThat(received.length < content.length || Arrays.equals(received, content))
+                    .isTrue();
         }
         Await.until("the snapshot is closed", () -> !hasSnapshot.getAsBoolean());
     }

@@ -311,8 +311,6 @@ final class StaticFilesIT {
             huge.setLength(0);
             staying.drainTo(OutputStream.nullOutputStream());
         }
-        Await.until(
-                "the file is closed",
-                () -> !OpenFiles.anyPathContains("huge.bin"));
+        Await.until("the file is closed", () -> !OpenFiles.anyPathContains("huge.bin"));
     }
 }

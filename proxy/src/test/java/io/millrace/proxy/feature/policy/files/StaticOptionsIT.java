@@ -2,29 +2,29 @@ package io.millrace.proxy.feature.policy.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.TestNode;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
-import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.stream.Stream;
-import java.io.UncheckedIOException;
 import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import org.junit.jupiter.api.Test;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import com.sun.net.httpserver.HttpServer;
-import java.nio.charset.StandardCharsets;
-import io.millrace.proxy.testing.Http2Client;
-import io.millrace.proxy.testing.Await;
 
 /** Several roots, {@code else}, {@code precompressed} and {@code follow-links}, over real sockets and files. */
 final class StaticOptionsIT {
@@ -38,9 +38,21 @@ final class StaticOptionsIT {
     @BeforeAll
     static void start() throws Exception {
         for (String name : List.of(
-                "a/both.js", "a/both.js.gz", "a/docs/x.txt", "a/images/x.png", "a/.env", "a/lone.js.gz", "a/plain.txt",
-                "b/both.js", "b/both.js.br", "b/docs/index.html", "b/all.js", "b/all.js.gz", "b/all.js.br",
-                "b/all.js.zst", "outside/x.txt")) {
+                "a/both.js",
+                "a/both.js.gz",
+                "a/docs/x.txt",
+                "a/images/x.png",
+                "a/.env",
+                "a/lone.js.gz",
+                "a/plain.txt",
+                "b/both.js",
+                "b/both.js.br",
+                "b/docs/index.html",
+                "b/all.js",
+                "b/all.js.gz",
+                "b/all.js.br",
+                "b/all.js.zst",
+                "outside/x.txt")) {
             Files.createDirectories(directory.resolve(name).getParent());
             Files.writeString(directory.resolve(name), name);
         }
