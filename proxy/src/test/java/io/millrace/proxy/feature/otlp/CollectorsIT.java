@@ -72,8 +72,14 @@ class CollectorsIT {
         collector.start();
     }
 
+    /** The JDK's server never closes a connection that it accepts while it stops, so no call may be under way. */
     @AfterEach
     void stop() {
+        Await.until(
+                Duration.ofSeconds(6 * Push.CALL_SECONDS),
+                () -> "the last call is over",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("millrace-otlp")));
         collector.stop(0);
     }
 
@@ -219,10 +225,6 @@ class CollectorsIT {
             }
             assertThat(node.meter("millrace.spans.dropped")).isPositive();
         }
-        Await.until(
-                "the last call is over",
-                () -> Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread -> thread.getName().startsWith("millrace-otlp")));
     }
 
     @Test
