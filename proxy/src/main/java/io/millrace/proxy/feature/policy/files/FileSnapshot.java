@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of a hot file in a nameless file in memory. Nobody writes to it, so it leaves in one system call, without
+ * A copy of a hot file in an unlinked tmpfs file. It never changes, so one sendfile call can send it, without
  * the wait and the check before the last byte that a real file needs. Threading: it blocks, so on file threads.
  */
 @NullMarked
