@@ -49,6 +49,8 @@
     <re2j.version>1.8</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.22.1</commons-codec.version>
+    <acme4j.version>4.0.0</acme4j.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- What micrometer brings as well. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -206,6 +208,18 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>${bouncycastle.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>commons-codec</groupId>

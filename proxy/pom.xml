@@ -167,6 +167,14 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>org.shredzone.acme4j</groupId>
+      <artifactId>acme4j-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <!-- Makes the system calls for large pipes and priorities on Java 17. The last one, so that Java opens it only then. -->
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
