@@ -51,6 +51,7 @@
     <commons-codec.version>1.22.1</commons-codec.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- What micrometer brings as well. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

@@ -98,6 +98,12 @@ public final class DnsServer implements AutoCloseable {
         };
     }
 
+    /** Answers from other zones from now on, with the same settings. Call it as you would {@link #prepare}. */
+    public void replaceZones(Zones zones) {
+        ServerState.Active active = state.active();
+        state.activate(new ServerState.Active(active.settings(), zones, active.limiter()));
+    }
+
     /** An unchanged limit keeps its buckets. */
     private @Nullable RateLimiter limiterFor(@Nullable ResponseRateLimit limit) {
         RateLimiter current = state.active().limiter();

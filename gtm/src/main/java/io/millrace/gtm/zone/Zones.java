@@ -1,11 +1,16 @@
 package io.millrace.gtm.zone;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /** All names that the server answers for, in a hash table keyed by their wire format. Immutable. */
 @NullMarked
@@ -76,6 +81,63 @@ public final class Zones {
             wire = node.cnameTarget();
         }
         return null;
+    }
+
+    /**
+     * The name at which {@link #withText} must publish what a client asks for at {@code name}: the end of its static CNAME
+     * records. Null if that is outside the domains. Throws as {@link DnsNames#normalize} does.
+     */
+    public @Nullable String textOwner(String name) {
+        String owner = DnsNames.normalize(name);
+        for (int step = 0; step < MAX_CNAME_CHAIN; step++) {
+            byte[] wire = DnsNames.toWire(owner);
+            ZoneNode own = table[slot(wire, 0, wire.length)];
+            if (own == null || own.cnameTarget() == null) {
+                return find(wire, wire.length) == null ? null : owner;
+            }
+            owner = DnsNames.normalize(
+                    ((CNAMERecord) own.records().get(0)).getTarget().toString());
+        }
+        return null;
+    }
+
+    /**
+     * These zones with further TXT records, by a name that {@link #textOwner} has returned; other names are ignored. The
+     * answers for all other names stay the same: unlike a static record, such a name hides no wildcard from its parents.
+     */
+    public Zones withText(Map<String, List<String>> texts) {
+        if (texts.isEmpty()) {
+            return this;
+        }
+        List<ZoneNode> nodes = new ArrayList<>();
+        Arrays.stream(table).filter(Objects::nonNull).forEach(nodes::add);
+        texts.forEach((name, values) -> {
+            byte[] wire = DnsNames.toWire(name);
+            ZoneNode found = find(wire, wire.length);
+            if (found == null || !name.equals(textOwner(name))) {
+                return;
+            }
+            ZoneNode own = table[slot(wire, 0, wire.length)];
+            List<Record> records = new ArrayList<>(own == null ? List.of() : own.records());
+            // All records of one set must have the same TTL (RFC 2181, section 5.2).
+            long ttl = records.stream()
+                    .filter(record -> record.getType() == Type.TXT)
+                    .mapToLong(Record::getTTL)
+                    .findFirst()
+                    .orElse(0);
+            values.forEach(value -> records.add(DnsRecords.of(new StaticRecord.Txt(name, (int) ttl, value))));
+            ZoneNode node = new ZoneNode(
+                    wire,
+                    found.soa(),
+                    records,
+                    own == null ? null : own.resolver(),
+                    own == null ? null : own.serviceName(),
+                    true);
+            node.setFallback(own == null ? found : own.fallback());
+            nodes.remove(own);
+            nodes.add(node);
+        });
+        return new Zones(nodes);
     }
 
     /** The slot that holds the name, or the empty one where it belongs. */

@@ -95,7 +95,10 @@ public record Transition(
         /** It should be, but cannot be applied. */
         RELOAD_REVERT_FAILED(true),
         /** The operator returned to the previous configuration. */
-        RELOAD_ROLLED_BACK(false);
+        RELOAD_ROLLED_BACK(false),
+        /** A certificate cannot be obtained, or its renewal is overdue. */
+        CERTIFICATE_FAILING(true),
+        CERTIFICATE_RENEWED(false);
 
         private final boolean trouble;
 
@@ -147,7 +150,9 @@ public record Transition(
                         CHECK_RESUMED,
                         RELOAD_REVERTED,
                         RELOAD_REVERT_FAILED,
-                        RELOAD_ROLLED_BACK -> true;
+                        RELOAD_ROLLED_BACK,
+                        CERTIFICATE_FAILING,
+                        CERTIFICATE_RENEWED -> true;
             };
         }
     }

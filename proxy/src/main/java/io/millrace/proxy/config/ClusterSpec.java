@@ -21,7 +21,7 @@ final class ClusterSpec {
             Key.required("certificate", new FileType(), "This node's certificate, as PEM or PKCS#12");
     private static final Key<FileRef> CA = Key.required(
             "ca", new FileType(), "The cluster's own CA (PEM). Any holder of a certificate that it signed can join");
-    private static final Key<Values> TLS = Key.optional(
+    static final Key<Values> TLS = Key.optional(
             "tls",
             new OffOr(new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, CA))),
             "off",

@@ -41,7 +41,7 @@ public final class ConfigSpec {
     static final Key<Values> LOG = Key.section("log", LogSpec.SECTION, "The process log on standard error");
     static final Key<Values> LIMITS = Key.section("limits", NodeSpec.LIMITS, "Process-wide limits");
     static final Key<Values> DNS = Key.section("dns", DnsSpec.SECTION, "DNS resolution of endpoint host names");
-    static final Key<List<Located<Values>>> LISTENERS = Key.optional(
+    public static final Key<List<Located<Values>>> LISTENERS = Key.optional(
             "listeners",
             ListType.of("listeners", ListenerSpec.SECTION, 1, MAX_LISTENERS),
             STANDALONE.stream()
@@ -111,6 +111,16 @@ public final class ConfigSpec {
                 .flatMap(route -> PolicySpec.routePools(route.value()));
         Stream<Located<String>> own = listeners.stream().map(Located::value).flatMap(PolicySpec::listenerPools);
         return listeners.isEmpty() || Stream.concat(own, ofRoutes).findAny().isPresent();
+    }
+
+    /** Whether the node has a state directory, from the file or from its environment. */
+    public static boolean hasStateDir(Values root) {
+        return root.of(NODE) == null || NodeSpec.stateDirOrNull(root.of(NODE)) != null;
+    }
+
+    /** Whether there is a cluster without TLS. */
+    public static boolean hasPlainCluster(Values root) {
+        return root.of(CLUSTER) != null && root.of(CLUSTER).of(ClusterSpec.TLS) == null;
     }
 
     /** How host names are resolved. */

@@ -12,11 +12,11 @@ public final class ListenerSpec {
 
     static final Key<String> NAME =
             Key.required("name", Scalars.name("a listener"), "Unique name, used in logs and metrics");
-    static final Key<List<Located<InetSocketAddress>>> BIND = Key.required(
+    public static final Key<List<Located<InetSocketAddress>>> BIND = Key.required(
             "bind",
             new ListType<>("addresses", UnixSocketSpec.orUnix(Addresses.bind()), 1, MAX_BINDS, true),
             "Address or addresses to listen on, or unix:/path; port 0 lets the system choose");
-    static final Key<Protocol> PROTOCOL =
+    public static final Key<Protocol> PROTOCOL =
             Key.required("protocol", Scalars.oneOf(Protocol.class), "Protocol that clients use");
     static final Key<String> POOL = Key.optional(
             "pool",
@@ -167,7 +167,7 @@ public final class ListenerSpec {
                 HttpSpec.limits(listener.of(LIMITS)),
                 HttpSpec.forwarded(listener.of(FORWARDED)),
                 listener.of(UNDERSCORE_NAMES),
-                TlsSpec.buildOrNull(listener.of(TLS)),
+                TlsSpec.buildOrNull(listener.of(TLS), AcmeNamesType.build(listener)),
                 Http2Spec.build(listener.of(HTTP2), protocol),
                 ProxyProtocolSpec.buildOrNull(listener.of(PROXY_PROTOCOL)),
                 UdpSpec.build(listener.of(UDP)),

@@ -38,6 +38,9 @@ final class ListenerTlsChecks {
         if (tls == null) {
             return;
         }
+        if (!tls.says(TlsSpec.CERTIFICATES) && tls.of(AcmeNamesType.KEY) == null) {
+            reading.refuse(listener.value().located(ListenerSpec.TLS).spot(), Section.missing(TlsSpec.CERTIFICATES));
+        }
         if (protocol == Protocol.TLS && tls.of(TlsSpec.HSTS) != null) {
             reading.refuse(
                     tls.located(TlsSpec.HSTS).spot(),

@@ -90,7 +90,7 @@ final class NodeSpec {
     }
 
     /* Packages set the variable, so that an upgrade needs no change of the file. */
-    private static Path stateDirOrNull(Values node) {
+    static Path stateDirOrNull(Values node) {
         if (node.says(STATE_DIR)) {
             FileRef directory = node.of(STATE_DIR);
             return directory == null ? null : directory.path();

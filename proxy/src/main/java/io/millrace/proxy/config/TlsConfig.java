@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * TLS that ends at a listener.
  *
- * @param certificates at least one; the first is for clients that ask for no name, or for an unknown one
+ * @param certificates none only with {@code acme}; the first is for clients that ask for no name, or for an unknown one
  * @param alpn what is spoken inside, the preferred first; empty for whatever it is, and for https
  * @param handshakeTimeout first byte of a connection to the end of its handshake
  * @param maxHandshakes in progress at the same time on the listener
@@ -23,9 +23,34 @@ public record TlsConfig(
         int maxHandshakes,
         TicketConfig tickets,
         ClientAuthConfig clientAuth,
-        HstsConfig hsts) {
+        HstsConfig hsts,
+        AcmeNames acme) {
     public TlsConfig {
         certificates = List.copyOf(certificates);
         alpn = List.copyOf(alpn);
+    }
+
+    /** With certificates from files alone. */
+    public TlsConfig(
+            List<CertificateFiles> certificates,
+            UnknownNames unknownNames,
+            TlsProfile profile,
+            List<String> alpn,
+            Duration handshakeTimeout,
+            int maxHandshakes,
+            TicketConfig tickets,
+            ClientAuthConfig clientAuth,
+            HstsConfig hsts) {
+        this(
+                certificates,
+                unknownNames,
+                profile,
+                alpn,
+                handshakeTimeout,
+                maxHandshakes,
+                tickets,
+                clientAuth,
+                hsts,
+                AcmeNames.NONE);
     }
 }

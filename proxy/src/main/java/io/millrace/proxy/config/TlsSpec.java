@@ -2,6 +2,7 @@ package io.millrace.proxy.config;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** The keys of {@code tls} of a listener. */
@@ -25,9 +26,10 @@ final class TlsSpec {
     private static final Section CERTIFICATE_FILES =
             new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, OCSP));
 
-    static final Key<List<Located<Values>>> CERTIFICATES = Key.required(
+    static final Key<List<Located<Values>>> CERTIFICATES = Key.optional(
             "certificates",
             ListType.of("certificates", new ShortForm<>(CERTIFICATE_FILES, CERTIFICATE), 1, MAX_CERTIFICATES),
+            "required without acme",
             "Server certificates, selected by SNI. The first is the default. A file name alone is a certificate with"
                     + " its key");
     private static final Key<UnknownNames> UNKNOWN_NAMES = Key.withDefault(
@@ -106,13 +108,28 @@ final class TlsSpec {
             "off",
             "Send Strict-Transport-Security, so that browsers use only HTTPS (https only)");
 
-    static final Section SECTION = new Section(List.of(
-            CERTIFICATES, UNKNOWN_NAMES, PROFILE, ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES, TICKETS, CLIENT_AUTH, HSTS));
+    static final Section SECTION = new Section(
+            List.of(
+                    CERTIFICATES,
+                    AcmeNamesType.KEY,
+                    UNKNOWN_NAMES,
+                    PROFILE,
+                    ALPN,
+                    HANDSHAKE_TIMEOUT,
+                    MAX_HANDSHAKES,
+                    TICKETS,
+                    CLIENT_AUTH,
+                    HSTS),
+            Map.of(
+                    "anyOf",
+                    List.of(
+                            Map.of("required", List.of(CERTIFICATES.name())),
+                            Map.of("required", List.of(AcmeNamesType.KEY.name())))));
 
     private TlsSpec() {}
 
     /** Null where TLS does not end. */
-    static TlsConfig buildOrNull(Values tls) {
+    static TlsConfig buildOrNull(Values tls, AcmeNames acme) {
         return tls == null
                 ? null
                 : new TlsConfig(
@@ -126,7 +143,8 @@ final class TlsSpec {
                         tls.of(MAX_HANDSHAKES),
                         ticketsOrNull(tls.of(TICKETS)),
                         clientAuthOrNull(tls.of(CLIENT_AUTH)),
-                        hstsOrNull(tls.of(HSTS)));
+                        hstsOrNull(tls.of(HSTS)),
+                        acme);
     }
 
     /** What {@code alpn} says, here or of a pool. */

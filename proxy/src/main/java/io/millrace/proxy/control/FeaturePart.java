@@ -5,10 +5,12 @@ import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.traffic.policy.RequestFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The running part of a {@link Feature}. The node calls these methods in the order in which they stand here; with each reload
@@ -40,6 +42,11 @@ public interface FeaturePart extends NodePart<Void> {
     @Override
     default Prepared<Void> prepare(Config next) throws ConfigChangeException {
         return Prepared.onCommit(() -> {});
+    }
+
+    /** A filter that sees every HTTP request before the policies of its route; null for none. */
+    default @Nullable RequestFilter firstFilter(Config config) {
+        return null;
     }
 
     /** Gets the pools before health checks or workers see them; also when the addresses of a host name change. */

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.util.List;
@@ -39,6 +40,9 @@ public interface NodeContext {
     NodeDecisions decisions();
 
     Workers workers();
+
+    /** The TLS of the listeners, and the certificates that they get at run time. */
+    ManagedCertificates certificates();
 
     /** The probes that one health checker may run at a time, given the limit on file descriptors. */
     int maxProbes();

@@ -59,7 +59,8 @@ final class Changes {
         StringBuilder extras = new StringBuilder();
         if (listener.tls() != null) {
             extras.append(", certificates: ")
-                    .append(listener.tls().certificates().size());
+                    .append(listener.tls().certificates().size()
+                            + listener.tls().acme().names().size());
         }
         if (listener.proxyProtocol() != null) {
             extras.append(", behind PROXY headers");

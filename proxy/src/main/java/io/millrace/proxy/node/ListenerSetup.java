@@ -79,7 +79,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     private HttpSettings http(ListenerConfig listener) {
         HttpTimeouts timeouts = listener.timeouts();
         ListenerLimits limits = listener.limits();
-        PlanCompiler plans = new PlanCompiler(listener, pools, told);
+        PlanCompiler plans = new PlanCompiler(config, listener, pools, told);
         return new HttpSettings(
                 RouteTables.of(listener, plans::compile),
                 plans.unrouted(),

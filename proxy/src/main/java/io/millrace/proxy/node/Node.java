@@ -179,6 +179,9 @@ public final class Node {
             node.closeParts();
             throw new NodeStartException(e);
         }
+        if (node.decisions.clusterHasTls()) {
+            node.tls.shareTickets(node.decisions.store().shared().reports());
+        }
         node.features.all().forEach(FeaturePart::onStarted);
         node.stage = Stage.SERVING;
         LifecycleLog.resources(

@@ -10,6 +10,7 @@ import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.util.List;
@@ -91,6 +92,11 @@ final class NodeFeatures implements NodeContext {
     @Override
     public Workers workers() {
         return node.workers();
+    }
+
+    @Override
+    public ManagedCertificates certificates() {
+        return node.tls().managed();
     }
 
     @Override

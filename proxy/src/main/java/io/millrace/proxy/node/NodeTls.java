@@ -7,6 +7,8 @@ import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.ManagedCertificates;
+import io.millrace.sessionsync.shared.NodeReports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ final class NodeTls implements NodePart<NodeTls.Material> {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final CertificateWatch watch = new CertificateWatch();
+    private final ManagedCertificates managed = new ManagedCertificates();
     private final Function<Config, List<FromFiles>> further;
     private volatile Material material = new Material(TlsSetup.NONE, Map.of());
     private volatile @Nullable Material fallback;
@@ -43,14 +46,33 @@ final class NodeTls implements NodePart<NodeTls.Material> {
         Map<String, Secrets> secrets = CookieSecrets.load(next, loading);
         Material read = new Material(tls, secrets);
         if (loading.problems().isEmpty()) {
-            return new Prepared<>(read, () -> commit(next, read, loading), () -> {});
+            return prepared(next, read, loading);
         }
         Material kept = fallback;
         if (kept == null) {
             throw new ConfigChangeException(loading.problems());
         }
         loading.problems().forEach(problem -> loading.warn("rollback uses what was loaded before: " + problem));
-        return new Prepared<>(kept, () -> commit(next, kept, loading), () -> {});
+        return prepared(next, kept, loading);
+    }
+
+    private Prepared<Material> prepared(Config next, Material loaded, Loading loading) {
+        managed.attach(loaded.tls().listeners().values());
+        return new Prepared<>(
+                loaded,
+                () -> commit(next, loaded, loading),
+                () -> managed.activate(material.tls().listeners()));
+    }
+
+    ManagedCertificates managed() {
+        return managed;
+    }
+
+    /** Exchanges ticket keys with the peers, now and every second. */
+    void shareTickets(NodeReports reports) {
+        TicketSharing sharing = new TicketSharing(reports, managed::listeners);
+        sharing.run();
+        watch.repeat(sharing);
     }
 
     /** What the active configuration has loaded. Threading: any. */
@@ -68,6 +90,7 @@ final class NodeTls implements NodePart<NodeTls.Material> {
         loading.warnings().forEach(LOG::warn);
         tls.log(material.tls());
         material = loaded;
+        managed.activate(tls.listeners());
         watched = new ArrayList<>(tls.fromFiles());
         watched.addAll(further.apply(next));
         reread();

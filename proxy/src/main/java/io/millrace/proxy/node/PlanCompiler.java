@@ -1,6 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.config.PolicyConfig;
@@ -17,6 +18,7 @@ import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.PolicyType;
+import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -35,14 +37,19 @@ final class PlanCompiler {
     private final Pools pools;
     private final RouteTallies tallies;
     private final List<FeaturePart> parts;
+    private final List<RequestFilter> firstFilters;
     private final PolicyContext listenerContext;
     private final Map<PolicyKey<?, ?>, PlanBuilder> shared = new HashMap<>();
 
-    PlanCompiler(ListenerConfig listener, Pools pools, Told told) {
+    PlanCompiler(Config config, ListenerConfig listener, Pools pools, Told told) {
         this.listener = listener;
         this.pools = pools;
         this.tallies = told.tallies();
         this.parts = told.parts();
+        this.firstFilters = parts.stream()
+                .map(part -> part.firstFilter(config))
+                .filter(Objects::nonNull)
+                .toList();
         this.listenerContext = context(null, tallies.scope(listener));
         listener.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
     }
@@ -75,6 +82,7 @@ final class PlanCompiler {
 
     private PlanBuilder compile(Set<Phase> phases, Policies route, PolicyContext context) {
         PlanBuilder plan = new PlanBuilder();
+        firstFilters.forEach(plan::filterRequests);
         for (Phase phase : phases) {
             if (phase == Phase.RESPONSE
                     && listener.tls() != null

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * message types, and append to a message.
  *
  * <pre>
- *   summary  1  horizon 8  sparse(64 sums)  sparse(8 sequences)
+ *   summary  1  horizon 8  sparse(64 sums)  sparse(8 sequences)  [sparse(8 further sequences)]
  *   records  2  count 2  {kind  subject  version 8  has-value 1  [value]  node  by  from  reason  at 8  until 8}*
  *   report   3  topic 1  sequence 8  length 4  content
  *   sparse   one bit for each number that is not 0, then those numbers, 8 bytes each
@@ -33,6 +33,9 @@ final class SharedCodec {
 
     /** So many of the largest possible records still fit into a frame. */
     static final int MAX_RECORDS = 12;
+
+    /** The topics of the first release. A summary lists any others after them. */
+    private static final int FIRST_TOPICS = 8;
 
     private static final int SUMMARY = 1;
     private static final int RECORDS = 2;
@@ -76,11 +79,19 @@ final class SharedCodec {
         out.writeByte(SUMMARY);
         out.writeLong(summary.horizon());
         writeSparse(out, summary.sums());
-        writeSparse(out, summary.received());
+        writeSparse(out, summary.received().subList(0, FIRST_TOPICS));
+        writeSparse(
+                out, summary.received().subList(FIRST_TOPICS, summary.received().size()));
     }
 
     private static Summary readSummary(DataInputStream in) throws IOException {
-        return new Summary(in.readLong(), readSparse(in, SharedMap.BUCKETS), readSparse(in, NodeReports.TOPICS));
+        long horizon = in.readLong();
+        List<Long> sums = readSparse(in, SharedMap.BUCKETS);
+        List<Long> received = readSparse(in, FIRST_TOPICS);
+        if (in.available() > 0) {
+            received.addAll(readSparse(in, NodeReports.TOPICS - FIRST_TOPICS));
+        }
+        return new Summary(horizon, sums, received);
     }
 
     private static void writeRecords(DataOutputStream out, List<SharedRecord> records) throws IOException {

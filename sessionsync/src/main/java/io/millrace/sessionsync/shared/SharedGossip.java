@@ -52,6 +52,9 @@ public final class SharedGossip {
         Summary summary;
 
         boolean speaks;
+        /** How many topics the peer knows. */
+        int topics;
+
         boolean summaryDue = true;
         long summarySentNanos;
 
@@ -154,6 +157,7 @@ public final class SharedGossip {
         // The summary after the last difference lets the peer see that it has caught up.
         link.summaryDue |= differing != 0 || link.differed != 0;
         link.speaks = true;
+        link.topics = summary.received().size();
         link.matched |= ~differing;
         link.differed = differing;
         if (due == 0) {
@@ -178,6 +182,9 @@ public final class SharedGossip {
             Member peer, Link link, List<Report> reports, @Nullable Summary summary, long nowNanos, Sender sender) {
         for (Report report : reports) {
             int topic = report.topic();
+            if (topic >= link.topics) {
+                continue;
+            }
             boolean lost = summary != null
                     && summary.received().get(topic) < report.sequence()
                     && nowNanos - link.reportSentNanos[topic] >= RESEND_REPORT_NANOS;

@@ -12,7 +12,7 @@ sealed interface SharedMessage {
      * What the sender has.
      *
      * @param sums of each bucket of its records
-     * @param received for each topic, the sequence of the receiver's report that the sender has
+     * @param received for each topic that the sender knows, the sequence of the receiver's report that the sender has
      */
     record Summary(long horizon, List<Long> sums, List<Long> received) implements SharedMessage {}
 

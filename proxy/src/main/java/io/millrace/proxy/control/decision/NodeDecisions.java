@@ -21,6 +21,7 @@ public final class NodeDecisions {
 
     private final @Nullable Path stateDir;
     private final boolean inCluster;
+    private final boolean clusterHasTls;
     private final Decisions decisions;
     private final NodeConditions peers;
     private final PoolOverrides overrides;
@@ -33,6 +34,7 @@ public final class NodeDecisions {
     public NodeDecisions(Config config, NodeHealth health, ScheduledExecutorService thread, Clocks clocks) {
         ClusterConfig cluster = config.cluster();
         inCluster = cluster != null;
+        clusterHasTls = cluster != null && cluster.certificate() != null;
         stateDir = config.node().stateDir();
         decisions =
                 new Decisions(config.node().name(), cluster == null ? null : cluster.name(), stateDir, thread, clocks);
@@ -59,6 +61,11 @@ public final class NodeDecisions {
     /** Whether the node was started in a cluster. A reload does not change that. */
     public boolean inCluster() {
         return inCluster;
+    }
+
+    /** Whether the node was started in a cluster with mTLS. No secret may be sent to the peers otherwise. */
+    public boolean clusterHasTls() {
+        return clusterHasTls;
     }
 
     public NodeConditions peers() {

@@ -16,8 +16,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,7 @@ public final class StateDirectory {
     private boolean queued;
     private boolean retryQueued;
     private boolean deferred;
+    private volatile boolean closed;
 
     StateDirectory(Path directory) {
         this.directory = directory.toAbsolutePath().normalize();
@@ -203,9 +206,10 @@ public final class StateDirectory {
     }
 
     /** Writes a temporary file and renames it, so a crash at any point leaves the old file or the new one. */
-    public static void writeAtomically(Path file, Path temporary, byte[] bytes) throws IOException {
+    public static void writeAtomically(Path file, Path temporary, byte[] bytes, FileAttribute<?>... attributes)
+            throws IOException {
         Files.deleteIfExists(temporary);
-        try (FileChannel out = FileChannel.open(temporary, CREATE_NEW, WRITE)) {
+        try (FileChannel out = FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), attributes)) {
             ByteBuffer content = ByteBuffer.wrap(bytes);
             while (content.hasRemaining()) {
                 out.write(content);
@@ -252,6 +256,11 @@ public final class StateDirectory {
         return Objects.requireNonNullElse(reason, failure.toString());
     }
 
+    /** Whether this process may write there. In an upgrade, only one of the two processes may. */
+    public synchronized boolean owned() {
+        return !deferred && !closed;
+    }
+
     public Path path() {
         return directory;
     }
@@ -269,6 +278,7 @@ public final class StateDirectory {
 
     /** Finishes the write that is due, and releases the directory. */
     void close() {
+        closed = true;
         OnDemandThread.finish(writer);
         FileChannel held = lock;
         try {

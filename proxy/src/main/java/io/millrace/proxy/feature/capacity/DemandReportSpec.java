@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.proxy.config.AlarmSpec;
+import io.millrace.proxy.config.CaFileType;
 import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.config.CrossChecks;
 import io.millrace.proxy.config.Key;
@@ -14,12 +15,8 @@ import io.millrace.proxy.config.SecretHeaders;
 import io.millrace.proxy.config.Section;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.feature.gtm.GtmSpec;
-import java.io.ByteArrayInputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,10 +47,7 @@ final class DemandReportSpec {
             "none",
             "File with the admin token for these URLs, alone or after its name");
     private static final Key<List<Certificate>> CA_FILE = Key.optional(
-            "ca-file",
-            new SecretFileType<>(DemandReportSpec::certificates),
-            "the system's CAs",
-            "PEM file with the CA certificates of these URLs");
+            "ca-file", CaFileType.INSTANCE, "the system's CAs", "PEM file with the CA certificates of these URLs");
 
     static final Key<Values> DEMAND_REPORT = Key.optional(
             "demand-report",
@@ -72,20 +66,6 @@ final class DemandReportSpec {
                 .orElseThrow(
                         () -> new IllegalArgumentException("no token (expected: a token, alone or after its name)"));
         return SecretHeaders.ofFile("Authorization: Bearer " + token);
-    }
-
-    private static List<Certificate> certificates(String text) {
-        String problem = "no certificate (expected: CA certificates in PEM form)";
-        try {
-            List<Certificate> found = List.copyOf(CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))));
-            if (found.isEmpty()) {
-                throw new IllegalArgumentException(problem);
-            }
-            return found;
-        } catch (CertificateException e) {
-            throw new IllegalArgumentException(problem, e);
-        }
     }
 
     static void check(Values root, Reading reading) {

@@ -2,14 +2,11 @@ package io.millrace.proxy.feature.capacity;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.config.Workload;
-import java.io.IOException;
+import io.millrace.proxy.net.tls.TrustedCas;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
@@ -18,8 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -146,25 +141,9 @@ public final class DemandReporter {
         if (client == null) {
             HttpClient.Builder builder =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(VALIDITY);
-            client = (config.trusted().isEmpty() ? builder : builder.sslContext(trustingConfigured())).build();
+            client = (config.trusted().isEmpty() ? builder : builder.sslContext(TrustedCas.context(config.trusted())))
+                    .build();
         }
         return client;
-    }
-
-    private SSLContext trustingConfigured() {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate certificate : config.trusted()) {
-                store.setCertificateEntry("ca" + store.size(), certificate);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("the JDK cannot trust certificates that it has parsed", e);
-        }
     }
 }

@@ -94,6 +94,12 @@ public final class GtmSpec implements ValueType<GtmSpec.Parsed> {
             Map<String, Workload> demands,
             List<GtmService> services) {
 
+        public List<String> domainNames() {
+            return CrossChecks.said(CrossChecks.present(values.items(DnsServerSpec.DOMAINS)), DomainSpec.NAME).stream()
+                    .map(Located::value)
+                    .toList();
+        }
+
         GtmConfig build(NamePolicy names) {
             List<FileRef> geoFiles =
                     values.items(GEOIP).stream().map(Located::value).toList();

@@ -49,6 +49,7 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
     private final NodeContext node;
     private final GtmDecisions decisions;
     private volatile @Nullable ActiveGtm active;
+    private Map<String, List<String>> texts = Map.of();
 
     NodeGtm(NodeContext node) {
         this.node = node;
@@ -63,6 +64,15 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
 
     public GtmDecisions decisions() {
         return decisions;
+    }
+
+    /** Serves these TXT records beside the configured ones, in place of those before; see {@link Zones#withText}. Threading: any. */
+    public synchronized void serveText(Map<String, List<String>> next) {
+        texts = Map.copyOf(next);
+        ActiveGtm running = active;
+        if (running != null) {
+            running.server().replaceZones(running.zones().withText(texts));
+        }
     }
 
     @Override
@@ -159,7 +169,10 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
         active = next;
         health.trackProblems(event -> GtmEvents.isOpen(event, next.manager()));
         decisions.commitTraffic(next.manager(), traffic, next.config().downQuorum());
-        dns.commit();
+        synchronized (this) {
+            dns.commit();
+            serveText(texts);
+        }
         health.refreshProblems();
         LOG.info(
                 "traffic manager on {} (UDP and TCP): {} domains, {} address pools, {} services",

@@ -63,6 +63,11 @@ public final class CertificateWatch implements AutoCloseable {
         begin();
     }
 
+    /** Also runs a task every second, on the thread that rotates the ticket keys. The task must not throw. */
+    public void repeat(Runnable task) {
+        thread.scheduleWithFixedDelay(task, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     /** Why only now: most nodes need no such thread. */
     private void begin() {
         if (!started && !watched.isEmpty() && !thread.isShutdown()) {

@@ -26,7 +26,7 @@ final class NameChoice<T> {
     private final Siblings<T> first;
 
     /**
-     * @param certificates at least one; the first is for clients that say no name, together with those of other kinds that share
+     * @param certificates the first is for clients that say no name, together with those of other kinds that share
      *     a name with it
      * @param names of a certificate, in lower case
      * @param curveOrNull of a certificate with an ECDSA key; null for RSA
@@ -40,6 +40,9 @@ final class NameChoice<T> {
             }
         }
         first = new Siblings<>();
+        if (certificates.isEmpty()) {
+            return;
+        }
         T leading = certificates.get(0);
         first.add(leading, curveOrNull.apply(leading));
         for (T other : certificates) {
@@ -66,7 +69,12 @@ final class NameChoice<T> {
         return found == null ? null : found.choose(ecdsa);
     }
 
-    /** The certificate for clients that ask for no name. */
+    /** Whether a certificate has exactly this name, which may be a wildcard. */
+    boolean has(String name) {
+        return name.startsWith("*.") ? wildcards.containsKey(name.substring(1)) : exact.containsKey(name);
+    }
+
+    /** The certificate for clients that ask for no name; null if there is none at all. */
     T first(Set<EcCurve> ecdsa) {
         return first.choose(ecdsa);
     }
@@ -95,7 +103,9 @@ final class NameChoice<T> {
                     return each.getValue();
                 }
             }
-            return rsa != null ? rsa : ecdsa.values().iterator().next();
+            return rsa != null || ecdsa.isEmpty()
+                    ? rsa
+                    : ecdsa.values().iterator().next();
         }
     }
 }

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.internal.tcnative.SSL;
 import io.netty.util.ReferenceCountUtil;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -91,6 +92,7 @@ final class ServerContext {
                 SSL.setOptions(boring.sslPointer(), SSL.SSL_OP_NO_TICKET);
             }
         }
+        Reference.reachabilityFence(this);
         return engine;
     }
 
@@ -108,6 +110,12 @@ final class ServerContext {
 
     boolean staples() {
         return stapled != null;
+    }
+
+    /** In place of {@link #release}, for a context that workers may look up while it is replaced. */
+    void releaseWhenUnreachable() {
+        SslContext owned = context;
+        ServerMaterial.CLEANER.register(this, () -> ReferenceCountUtil.release(owned));
     }
 
     void release() {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.config.AcmeNames;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.UnknownNames;
 import io.netty.buffer.ByteBufAllocator;
@@ -8,14 +9,18 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
 /**
  * TLS of one listener, as of one configuration: certificates, protocols, whom it trusts, and the keys of its tickets.
@@ -30,7 +35,11 @@ public final class ServerTls {
 
     private final Plan plan;
     private volatile ServerMaterial material;
-    private volatile TicketKeys tickets;
+    private volatile ListenerTickets tickets;
+    /** The certificates of {@code tls.acme}, by their one name. */
+    private final Map<String, ServerContext> managed = new ConcurrentHashMap<>();
+
+    private volatile ManagedCertificates challenges;
 
     /**
      * What a listener's TLS is made from.
@@ -43,7 +52,7 @@ public final class ServerTls {
         }
     }
 
-    private ServerTls(Plan plan, ServerMaterial material, TicketKeys tickets) {
+    private ServerTls(Plan plan, ServerMaterial material, ListenerTickets tickets) {
         this.plan = plan;
         this.material = material;
         this.tickets = tickets;
@@ -60,60 +69,107 @@ public final class ServerTls {
         if (material == null) {
             return null;
         }
-        ServerTls made = new ServerTls(plan, material, firstTickets(plan, material, beforeOrNull, nowNanos));
-        made.spreadTickets(material);
+        ListenerTickets before = beforeOrNull == null ? null : beforeOrNull.tickets;
+        ServerTls made = new ServerTls(
+                plan, material, ListenerTickets.of(plan.config(), material.trustOrNull(), before, nowNanos));
+        made.spreadTickets();
         return made;
-    }
-
-    private static TicketKeys firstTickets(Plan plan, ServerMaterial material, ServerTls before, long nowNanos) {
-        if (plan.config().tickets() == null) {
-            return null;
-        }
-        long rotationNanos = plan.config().tickets().rotation().toNanos();
-        return before != null && before.tickets != null && before.judgesAs(plan, material)
-                ? before.tickets.withRotation(rotationNanos)
-                : new TicketKeys(new SecureRandom(), rotationNanos, nowNanos);
-    }
-
-    private boolean judgesAs(Plan next, ServerMaterial nextMaterial) {
-        Trust mine = material.trustOrNull();
-        Trust other = nextMaterial.trustOrNull();
-        return mine == null && other == null
-                || mine != null
-                        && other != null
-                        && mine.isSameAs(other)
-                        && plan.config().clientAuth().required()
-                                == next.config().clientAuth().required();
     }
 
     /** Writes the ticket keys for a successor process, with the rules under which the tickets' clients were admitted. */
     public void writeTicketKeys(DataOutput out) throws IOException {
-        TicketKeys keys = tickets;
-        out.writeBoolean(keys != null);
-        if (keys != null) {
-            out.writeUTF(clientRules());
-            keys.write(out);
+        ListenerTickets own = tickets;
+        out.writeBoolean(own != null);
+        if (own != null) {
+            own.write(out);
         }
     }
 
     /** Takes the keys of {@link #writeTicketKeys}, unless the rules for client certificates have changed. */
-    public void inheritTicketKeys(DataInputStream in) throws IOException {
-        TicketKeys keys = tickets;
-        if (keys != null && in.readBoolean() && in.readUTF().equals(clientRules())) {
-            keys.inherit(in);
-            spreadTickets(material);
+    public synchronized void inheritTicketKeys(DataInputStream in) throws IOException {
+        if (tickets != null && in.readBoolean() && tickets.inherit(in)) {
+            spreadTickets();
         }
     }
 
-    private String clientRules() throws IOException {
-        Trust trust = material.trustOrNull();
-        return trust == null ? "" : plan.config().clientAuth().required() + " " + trust.fingerprint();
+    /** Writes the ticket keys for the other nodes of a cluster; nothing without tickets. */
+    public void shareTicketKeys(DataOutput out) throws IOException {
+        ListenerTickets own = tickets;
+        if (own != null) {
+            own.share(out);
+        }
     }
 
-    private void spreadTickets(ServerMaterial to) {
+    /** Adds the keys of another node's {@link #shareTicketKeys}, if it has the same rules for client certificates. */
+    public synchronized void mergeTicketKeys(DataInputStream in) throws IOException {
+        if (tickets != null && tickets.merge(in)) {
+            spreadTickets();
+        }
+    }
+
+    private void spreadTickets() {
+        material.contexts().forEach(this::giveTicketKeys);
+        managed.values().forEach(this::giveTicketKeys);
+    }
+
+    private void giveTicketKeys(ServerContext context) {
         if (tickets != null) {
-            to.contexts().forEach(context -> context.ticketKeys(tickets.keys()));
+            context.ticketKeys(tickets.keys().keys());
         }
+    }
+
+    /** Its {@code tls.acme} names. Hosts of routes count only if no certificate file covers them. */
+    public List<String> managedNames() {
+        AcmeNames acme = plan.config().acme();
+        return acme.names().stream().filter(this::needsManaged).toList();
+    }
+
+    private boolean needsManaged(String name) {
+        return !plan.config().acme().ofRoutes() || material.choice().namedOrNull(name, EcCurve.ALL) == null;
+    }
+
+    /** Serves a certificate for one of its {@code tls.acme} names; null removes it. */
+    synchronized void manage(String name, KeyedChain certificateOrNull) throws SSLException {
+        if (certificateOrNull == null || !needsManaged(name)) {
+            managed.remove(name);
+            return;
+        }
+        ServerContext context = certificateOrNull.newContext(name, plan, material.trustOrNull());
+        giveTicketKeys(context);
+        managed.put(name, context);
+    }
+
+    void answerChallengesOf(ManagedCertificates source) {
+        challenges = source;
+    }
+
+    /** Whether the client is a CA that validates a pending TLS-ALPN-01 challenge. */
+    public boolean answersChallenge(ClientHello hello) {
+        return challengeOrNull(hello) != null;
+    }
+
+    private ServerContext challengeOrNull(ClientHello hello) {
+        ManagedCertificates source = challenges;
+        boolean asked = source != null
+                && hello.serverNameOrNull() != null
+                && hello.protocols().equals(ManagedCertificates.CHALLENGE_PROTOCOLS);
+        return asked ? source.challenge(hello.serverNameOrNull()) : null;
+    }
+
+    /**
+     * An engine that answers a pending TLS-ALPN-01 challenge; null for any other client. It asks for no client certificate, so
+     * its connection must end with the handshake.
+     */
+    public SSLEngine challengeEngineOrNull(ByteBufAllocator allocator, ClientHello hello) {
+        ServerContext context = challengeOrNull(hello);
+        return context == null ? null : context.newEngine(allocator);
+    }
+
+    /** The certificates of its files, by file name. */
+    public Map<String, X509Certificate> fileCertificates() {
+        Map<String, X509Certificate> byFile = new LinkedHashMap<>();
+        identities().forEach(identity -> byFile.put(identity.files().chain().toString(), identity.leaf()));
+        return byFile;
     }
 
     public Plan plan() {
@@ -155,12 +211,37 @@ public final class ServerTls {
     }
 
     private ServerContext choiceOrNull(ServerMaterial current, String serverNameOrNull, Set<EcCurve> ecdsa) {
-        ServerContext named = serverNameOrNull == null ? null : current.choice().namedOrNull(serverNameOrNull, ecdsa);
+        ServerContext named = serverNameOrNull == null ? null : namedOrNull(current, serverNameOrNull, ecdsa);
         if (named != null) {
             return named;
         }
         boolean refused = serverNameOrNull != null && plan.config().unknownNames() == UnknownNames.REFUSE;
-        return refused ? null : current.choice().first(ecdsa);
+        ServerContext first = refused ? null : current.choice().first(ecdsa);
+        // A name that still waits for its certificate gets none of another name.
+        return first != null
+                        || refused
+                        || serverNameOrNull != null
+                                && plan.config().acme().names().contains(serverNameOrNull)
+                ? first
+                : plan.config().acme().names().stream()
+                        .map(managed::get)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** An exact name wins over a wildcard, and else a managed certificate over a file, if the client supports its key. */
+    private ServerContext namedOrNull(ServerMaterial current, String name, Set<EcCurve> ecdsa) {
+        ServerContext ofFile = current.choice().namedOrNull(name, ecdsa);
+        if (managed.isEmpty()) {
+            return ofFile;
+        }
+        ServerContext own = managed.get(name);
+        int dot = name.indexOf('.');
+        if (own == null && dot > 0 && !current.choice().has(name)) {
+            own = managed.get("*" + name.substring(dot));
+        }
+        return own != null && (ofFile == null || ecdsa.contains(own.identity().curveOrNull())) ? own : ofFile;
     }
 
     /**
@@ -228,9 +309,30 @@ public final class ServerTls {
     void reread(long nowNanos, Loading loading) {
         ServerMaterial next = ServerMaterial.loadOrNull(plan, material, loading);
         if (next != null) {
-            tickets = firstTickets(plan, next, this, nowNanos);
-            spreadTickets(next);
-            material = next;
+            activate(next, nowNanos, loading);
+        }
+    }
+
+    private synchronized void activate(ServerMaterial next, long nowNanos, Loading loading) {
+        Trust trust = next.trustOrNull();
+        boolean otherClients = trust != null && !trust.isSameAs(material.trustOrNull());
+        tickets = ListenerTickets.of(plan.config(), trust, tickets, nowNanos);
+        next.contexts().forEach(this::giveTicketKeys);
+        material = next;
+        if (otherClients) {
+            Map.copyOf(managed).forEach((name, old) -> {
+                try {
+                    manage(
+                            name,
+                            new KeyedChain(
+                                    old.identity().chain(), old.identity().key()));
+                } catch (SSLException e) {
+                    managed.remove(name);
+                    loading.refuse(
+                            plan.config().clientAuth().ca(),
+                            "cannot use the certificate for " + name + ": " + e.getMessage());
+                }
+            });
         }
     }
 
@@ -259,9 +361,9 @@ public final class ServerTls {
     }
 
     /** Makes a new key for tickets when it is time. */
-    void rotateTickets(long nowNanos) {
-        if (tickets != null && tickets.rotate(nowNanos)) {
-            spreadTickets(material);
+    synchronized void rotateTickets(long nowNanos) {
+        if (tickets != null && tickets.keys().rotate(nowNanos)) {
+            spreadTickets();
         }
     }
 }

@@ -239,6 +239,13 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
         log.writeSparingly(worker, record);
     }
 
+    /** Ends a connection that has served its purpose without a protocol. */
+    void finish() {
+        over = true;
+        endStep();
+        socket.close();
+    }
+
     /** Ends the connection, and counts why. What was written before still leaves where the socket can send it at once. */
     void fail(EntranceFailure failure) {
         if (!over) {

@@ -35,6 +35,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
     private Entrance entrance;
     private String serverName;
     private SSLEngine engine;
+    private boolean challenge;
     private HandshakeQueue inProgress;
 
     /** @param namesOrNull null where all clients go the same way */
@@ -74,19 +75,25 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
     @Override
     public void onData(Entrance owner, ByteBuf in) {
         ClientHello hello = greeting.takeOrNull(entrance, in);
-        if (hello != null && (namesOrNull == null || namesOrNull.choose(entrance, hello)) && takePlace()) {
+        if (hello == null) {
+            return;
+        }
+        challenge = tls.answersChallenge(hello);
+        if ((challenge || namesOrNull == null || namesOrNull.choose(entrance, hello)) && takePlace()) {
             shakeHands(hello);
         }
     }
 
     private void shakeHands(ClientHello hello) {
-        if (!tls.speaksOneOf(hello.protocols())) {
+        if (!challenge && !tls.speaksOneOf(hello.protocols())) {
             String reason = "none of the protocols that it offers is spoken here";
             Greeting.refuse(entrance, EntranceFailure.HANDSHAKE_FAILED, reason, Alert.NO_APPLICATION_PROTOCOL);
             return;
         }
         serverName = hello.serverNameOrNull();
-        engine = tls.newEngineOrNull(entrance.worker().allocator(), serverName, hello.ecdsa());
+        engine = challenge
+                ? tls.challengeEngineOrNull(entrance.worker().allocator(), hello)
+                : tls.newEngineOrNull(entrance.worker().allocator(), serverName, hello.ecdsa());
         if (engine == null) {
             String reason = "no certificate for the name " + serverName;
             Greeting.refuse(entrance, EntranceFailure.UNKNOWN_NAME, reason, Alert.UNRECOGNIZED_NAME);
@@ -99,6 +106,10 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
 
     @Override
     public void onHandshake(TlsSocket socket) {
+        if (challenge) {
+            entrance.finish();
+            return;
+        }
         try {
             TlsFacts facts =
                     TlsFacts.of(tls, engine, serverName, WallClock.source().instant());

@@ -1,0 +1,102 @@
+package io.millrace.proxy.config;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/** The value of a listener's {@code tls.acme}: names, {@code off}, or {@code on}, which reads as an empty list. */
+@NullMarked
+public final class AcmeNamesType implements ValueType<List<Located<String>>> {
+    /** For a whole node, so that their state fits into one report to the cluster. */
+    public static final int MAX_NAMES = 1000;
+
+    private static final int MAX_LENGTH = 253;
+    private static final String EXPECTED = "a DNS name in ASCII, such as example.com or *.example.com";
+    private static final String LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+    private static final String FORM = "(?:\\*\\.)?(?:" + LABEL + "\\.)*" + LABEL + "\\.?";
+    private static final ListType<String> NAMES = ListType.of(
+            "names",
+            Scalars.text(EXPECTED, MAX_LENGTH, FORM, AcmeNamesType::name).expanding(Variables.Scope.ANYWHERE),
+            1,
+            MAX_NAMES);
+
+    static final Key<List<Located<String>>> KEY = Key.optional(
+            "acme",
+            new AcmeNamesType(),
+            "off",
+            "Names that get certificates from the CA of the acme section; on for the hosts of the listener's routes");
+
+    private AcmeNamesType() {}
+
+    private static String name(String text) throws Refused {
+        String name = text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        if (IpLiteral.parseOrNull(name) != null) {
+            throw new Refused("an address", EXPECTED);
+        }
+        return name;
+    }
+
+    @Override
+    public @Nullable List<Located<String>> read(Node node, String path, Reading reading) {
+        String text =
+                NodeKind.text(node) ? reading.expandOrNull((ScalarNode) node, Variables.Scope.ANYWHERE, path) : "";
+        if (text == null || Keywords.is(text, "off")) {
+            return null;
+        }
+        return Keywords.is(text, "on") ? List.of() : NAMES.read(node, path, reading);
+    }
+
+    @Override
+    public String expected() {
+        return "on, off, or " + NAMES.expected();
+    }
+
+    @Override
+    public Map<String, Object> schema() {
+        return ConfigSchema.anyOf(Keywords.schema(List.of("off", "on")), NAMES.schema());
+    }
+
+    /** Where a listener turns ACME on; null if it does not. */
+    public static @Nullable Located<List<Located<String>>> setting(Values listener) {
+        Values tls = listener.of(ListenerSpec.TLS);
+        return tls == null || tls.of(KEY) == null ? null : tls.located(KEY);
+    }
+
+    /** The names of a listener. Of its routes' hosts, addresses and names without a dot are left out. */
+    public static List<Located<String>> names(Values listener) {
+        Located<List<Located<String>>> setting = setting(listener);
+        if (setting == null || !setting.value().isEmpty()) {
+            return setting == null ? List.of() : CrossChecks.present(setting.value());
+        }
+        return CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
+                .map(route -> route.value().of(RouteSpec.MATCH))
+                .filter(Objects::nonNull)
+                .flatMap(match -> CrossChecks.present(match.items(MatchSpec.HOST)).stream())
+                .filter(host -> host.value().contains(".")
+                        && host.value().matches(FORM)
+                        && IpLiteral.parseOrNull(host.value()) == null)
+                .toList();
+    }
+
+    /** Whether the names are the hosts of routes, and certificate files may cover some of them. */
+    public static boolean mayBeInFiles(Values listener) {
+        Values tls = listener.of(ListenerSpec.TLS);
+        return tls != null && tls.items(KEY).isEmpty() && tls.says(TlsSpec.CERTIFICATES);
+    }
+
+    static AcmeNames build(Values listener) {
+        Located<List<Located<String>>> setting = setting(listener);
+        Set<String> names = new LinkedHashSet<>();
+        names(listener).forEach(name -> names.add(name.value()));
+        return setting == null
+                ? AcmeNames.NONE
+                : new AcmeNames(names, setting.value().isEmpty());
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.proxy.feature.acme;
+
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.admin.Route;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Certificates that a CA issues and renews by ACME. Listeners ask for them with {@code tls.acme}. */
+@NullMarked
+public final class AcmeFeature implements Feature {
+    @Override
+    public List<Key<?>> keys(Place place) {
+        return place == Place.TOP_LEVEL ? List.of(AcmeSpec.ACME) : List.of();
+    }
+
+    @Override
+    public void check(Values root, Reading reading) {
+        AcmeSpec.check(root, reading);
+    }
+
+    @Override
+    public @Nullable Record build(Values root, Reading reading) {
+        return AcmeSpec.build(root);
+    }
+
+    @Override
+    public List<String> summary(Config config) {
+        long names = config.listeners().stream()
+                .filter(listener -> listener.tls() != null)
+                .flatMap(listener -> listener.tls().acme().names().stream())
+                .distinct()
+                .count();
+        return names == 0 ? List.of() : List.of("ACME names " + names);
+    }
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new NodeAcme(node);
+    }
+
+    @Override
+    public List<Route> routes(NodeContext node) {
+        return CertificateRoutes.of(node);
+    }
+
+    @Override
+    public StatusMember<?> statusMember() {
+        return new AcmeStatusMember();
+    }
+
+    @Override
+    public List<Object> ctlCommands() {
+        return List.of(new CertificatesCommand());
+    }
+}

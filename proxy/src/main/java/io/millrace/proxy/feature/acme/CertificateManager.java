@@ -1,0 +1,318 @@
+package io.millrace.proxy.feature.acme;
+
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.net.tls.KeyedChain;
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets and renews a node's certificates from one CA, together with its peers. All work happens in {@link #turn}, which never waits
+ * for the CA or a peer. One request to the CA runs at a time.
+ *
+ * <p>Before it orders, a node writes the attempt into the name's {@link Renewal} and gives that a moment to spread. Of two nodes that
+ * did so at once, the merge keeps one attempt, and only its author goes on.
+ *
+ * <p>Threading: one thread at a time. Time: the wall clock, as an argument.
+ */
+@NullMarked
+final class CertificateManager {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateManager.class);
+    private static final long SPREAD_MILLIS = 1_000;
+    /** A node that cannot store its back-off waits this long, so that a restart loop orders nothing. */
+    private static final long UNSTORED_WAIT_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    /** The rest of the node. */
+    interface Host {
+        String nodeName();
+
+        /** Whether its listeners can answer a challenge, and will for a while. */
+        boolean serving();
+
+        Set<String> wantedNames();
+
+        /** Answers exactly these challenges from now on. */
+        void answer(Set<Challenge> challenges);
+
+        /** Runs a task that blocks on another thread, and then a turn. Cancelling the result interrupts the task. */
+        <T> Future<T> run(Callable<T> task);
+
+        /** Asks for a turn soon. Threading: any. */
+        void wake();
+    }
+
+    /** What a request to the CA changes once it has ended. */
+    private interface Outcome {
+        void apply(long nowMillis);
+    }
+
+    /** A challenge of this node's order, and the signal that all nodes answer it. */
+    private record Presented(Challenge challenge, CountDownLatch answered) {}
+
+    private final Host host;
+    private final AcmePeers peers;
+    private final String directory;
+    private final CertificateTable table;
+    private final RandomGenerator random;
+    private final OrderCounters counters;
+    private final long startedMillis;
+    private final AtomicReference<@Nullable Presented> presented = new AtomicReference<>();
+
+    private AcmeCa authority;
+    private long ableSinceMillis;
+    private Set<Challenge> answered = Set.of();
+    /** The attempt that this node has written, until its order has ended. */
+    private @Nullable Renewal claim;
+
+    private long claimedMillis;
+    private @Nullable Future<Outcome> request;
+
+    CertificateManager(
+            Host host,
+            AcmePeers peers,
+            URI directory,
+            CertificateTable table,
+            AcmeCa authority,
+            OrderCounters counters,
+            RandomGenerator random,
+            long nowMillis) {
+        this.host = host;
+        this.peers = peers;
+        this.directory = directory.toString();
+        this.table = table;
+        this.authority = authority;
+        this.counters = counters;
+        this.random = random;
+        this.startedMillis = nowMillis;
+        this.ableSinceMillis = nowMillis;
+    }
+
+    CertificateTable table() {
+        return table;
+    }
+
+    /** Uses other settings for the same CA from the next request on. */
+    void use(AcmeCa next) {
+        authority = next;
+    }
+
+    void turn(long nowMillis) {
+        Map<String, PeerReport> all = peers.reports();
+        Map<String, PeerReport> sameCa = new TreeMap<>(all);
+        sameCa.values().removeIf(report -> !report.directory().equals(directory));
+        table.want(host.wantedNames(), nowMillis);
+        finishRequest(nowMillis);
+        table.merge(sameCa, nowMillis);
+        table.flush();
+        boolean able = host.serving()
+                && table.owned()
+                && (table.writeProblem() == null || nowMillis - startedMillis >= UNSTORED_WAIT_MILLIS);
+        if (!able) {
+            ableSinceMillis = nowMillis;
+        }
+        if (request == null && claim == null && able) {
+            beginNext(new OrderQueue(host.nodeName(), sameCa, ableSinceMillis), nowMillis);
+        } else if (request == null
+                && claim != null
+                && (sameCa.isEmpty() || Math.abs(nowMillis - claimedMillis) >= SPREAD_MILLIS)) {
+            order(claim, able);
+        }
+        Presented own = presented.get();
+        answerChallenges(own, all.values());
+        publish(able, own, sameCa.values());
+    }
+
+    private void beginNext(OrderQueue queue, long nowMillis) {
+        Map<String, String> needed = table.needed();
+        List<Renewal> renewals = table.renewals().stream()
+                .filter(each -> !needed.containsKey(each.name()))
+                .toList();
+        Renewal due = queue.next(renewals.stream(), each -> each.dueMillis(nowMillis), nowMillis);
+        if (due != null) {
+            table.change(due.name(), renewal -> renewal.begun(host.nodeName(), nowMillis));
+            table.flush();
+            claim = table.get(due.name()).renewal();
+            claimedMillis = nowMillis;
+            host.wake();
+            return;
+        }
+        Renewal unasked = queue.next(renewals.stream(), each -> each.askMillis(nowMillis), nowMillis);
+        if (unasked != null) {
+            askForWindow(table.get(unasked.name()));
+        }
+    }
+
+    private void order(Renewal claimed, boolean able) {
+        String name = claimed.name();
+        NameState state = table.get(name);
+        if (!able || !state.renewal().equals(claimed) || table.needed().containsKey(name)) {
+            claim = null;
+            host.wake();
+            return;
+        }
+        LOG.info("acme: ordering a certificate for {}", name);
+        KeyedChain old = state.certificate();
+        AcmeCa.OrderRequest order = new AcmeCa.OrderRequest(
+                name,
+                table.account(),
+                old == null ? null : old.leaf(),
+                claimed.backoff().refusals() - 1);
+        AcmeCa ca = authority;
+        request = host.run(() -> {
+            try {
+                KeyedChain certificate = ca.order(order, this::present);
+                Credential credential = Credential.of(certificate);
+                return nowMillis -> onIssued(name, credential, certificate, nowMillis);
+            } catch (OrderException failure) {
+                return nowMillis -> onFailed(claimed, failure, nowMillis);
+            }
+        });
+    }
+
+    private void onIssued(String name, Credential credential, KeyedChain certificate, long nowMillis) {
+        counters.issued().increment();
+        table.put(new NameState(
+                table.get(name).renewal().renewed(certificate.leaf(), host.nodeName(), nowMillis),
+                credential,
+                certificate));
+        LOG.info(
+                "acme: got a certificate for {}; it expires on {}",
+                name,
+                certificate.leaf().getNotAfter().toInstant());
+    }
+
+    private void onFailed(Renewal claimed, OrderException failure, long nowMillis) {
+        counters.failed().increment();
+        // A peer may have renewed it meanwhile.
+        if (table.get(claimed.name()).renewal().hasCertificateOf(claimed)) {
+            table.change(claimed.name(), renewal -> renewal.failed(failure, host.nodeName(), nowMillis));
+            Renewal failed = table.get(claimed.name()).renewal();
+            LOG.warn(
+                    "acme: no certificate for {}: {}; the next attempt is at {}",
+                    claimed.name(),
+                    failed.backoff().error(),
+                    Words.instant(Instant.ofEpochMilli(failed.dueMillis(nowMillis))));
+        }
+    }
+
+    private void askForWindow(NameState state) {
+        Renewal asked = state.renewal();
+        X509Certificate leaf = Objects.requireNonNull(state.certificate()).leaf();
+        AccountKey account = table.account();
+        AcmeCa ca = authority;
+        request = host.run(() -> {
+            try {
+                AcmeCa.Window window = ca.renewalWindow(account, leaf);
+                return nowMillis -> onWindow(asked, window, nowMillis);
+            } catch (OrderException failure) {
+                LOG.debug("acme: no renewal information for {}: {}", asked.name(), failure.getMessage());
+                return nowMillis -> onWindow(asked, null, nowMillis);
+            }
+        });
+    }
+
+    private void onWindow(Renewal asked, AcmeCa.@Nullable Window window, long nowMillis) {
+        if (table.get(asked.name()).renewal().equals(asked)) {
+            table.change(
+                    asked.name(), renewal -> renewal.advised(window, random.nextDouble(), host.nodeName(), nowMillis));
+        }
+    }
+
+    private void finishRequest(long nowMillis) {
+        Future<Outcome> ended = request;
+        if (ended == null || !ended.isDone()) {
+            return;
+        }
+        Renewal claimed = claim;
+        request = null;
+        claim = null;
+        presented.set(null);
+        try {
+            ended.get().apply(nowMillis);
+        } catch (ExecutionException bug) {
+            LOG.error("acme: internal error", bug.getCause());
+            if (claimed != null) {
+                onFailed(claimed, new OrderException("internal error: " + bug.getCause(), true, 0), nowMillis);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Runs on the thread of the order. A peer that does not confirm in time is probably out of the CA's reach too. */
+    private void present(Challenge challenge) {
+        CountDownLatch everywhere = new CountDownLatch(1);
+        presented.set(new Presented(challenge, everywhere));
+        host.wake();
+        try {
+            if (!everywhere.await(20, TimeUnit.SECONDS)) {
+                LOG.warn("acme: not all nodes have confirmed the challenge for {}", challenge.name());
+            }
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void answerChallenges(@Nullable Presented own, Collection<PeerReport> reports) {
+        Set<Challenge> challenges = Stream.concat(
+                        Stream.ofNullable(own).map(Presented::challenge),
+                        reports.stream().map(PeerReport::challenge))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        if (!challenges.equals(answered)) {
+            answered = challenges;
+            host.answer(challenges);
+        }
+        if (own != null
+                && reports.stream()
+                        .allMatch(report ->
+                                report.answering().contains(own.challenge().token()))) {
+            own.answered().countDown();
+        }
+    }
+
+    private void publish(boolean able, @Nullable Presented own, Collection<PeerReport> sameCa) {
+        peers.publish(new PeerReport(
+                directory,
+                table.account(),
+                able,
+                table.renewals(),
+                claim == null ? null : claim.name(),
+                own == null ? null : own.challenge(),
+                answered.stream().map(Challenge::token).collect(Collectors.toSet()),
+                Set.copyOf(table.needed().values()),
+                table.give(sameCa.stream()
+                        .flatMap(report -> report.needs().stream())
+                        .collect(Collectors.toSet()))));
+    }
+
+    /** Stores what a finished request has brought, abandons one that runs, and leaves the work to the peers. */
+    void close(long nowMillis) {
+        finishRequest(nowMillis);
+        table.flush();
+        if (request != null) {
+            request.cancel(true);
+        }
+        host.answer(Set.of());
+        peers.publish(null);
+    }
+}

@@ -1,0 +1,35 @@
+package io.millrace.proxy.feature.acme;
+
+import io.millrace.proxy.net.tls.KeyedChain;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one name with its certificate, both encoded and parsed. The two are null if the renewal has no certificate. */
+@NullMarked
+record NameState(
+        Renewal renewal,
+        @Nullable Credential credential,
+        @Nullable KeyedChain certificate) {
+    static NameState without(String name) {
+        return new NameState(Renewal.without(name), null, null);
+    }
+
+    /** Throws unless the credential is the one that the renewal names. */
+    static NameState of(Renewal renewal, @Nullable Credential credential) throws GeneralSecurityException {
+        Issued issued = renewal.certificate();
+        if (issued == null) {
+            return new NameState(renewal, null, null);
+        }
+        KeyedChain parsed = credential == null ? null : credential.parse(renewal.name());
+        if (parsed == null || !AcmeKeys.fingerprint(parsed.leaf()).equals(issued.fingerprint())) {
+            throw new CertificateException("the certificate is missing, or has another fingerprint");
+        }
+        return new NameState(renewal, credential, parsed);
+    }
+
+    NameState with(Renewal next) {
+        return new NameState(next, credential, certificate);
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.proxy.feature.acme;
+
+import io.millrace.sessionsync.shared.NodeReports;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a node tells its peers about ACME. Each report replaces the one before, so nothing needs an acknowledgement of its
+ * own. It holds private keys, and must be sent over mTLS only.
+ *
+ * @param directory nodes share accounts and certificates only if they use the same CA
+ * @param able whether the node may order
+ * @param ordering the name that it is ordering
+ * @param challenge what all nodes must answer for that order
+ * @param answering the tokens of the challenges that it answers
+ * @param needs the fingerprints of the certificates that it lacks
+ * @param gives certificates that a peer needs, by fingerprint
+ */
+@NullMarked
+record PeerReport(
+        String directory,
+        AccountKey account,
+        boolean able,
+        List<Renewal> renewals,
+        @Nullable String ordering,
+        @Nullable Challenge challenge,
+        Set<String> answering,
+        Set<String> needs,
+        Map<String, Credential> gives) {
+
+    /** Compressed JSON. If that is too long for a report, it goes without the texts of errors. */
+    byte[] encode() {
+        byte[] whole = compress(this);
+        return whole.length <= NodeReports.MAX_BYTES
+                ? whole
+                : compress(new PeerReport(
+                        directory,
+                        account,
+                        able,
+                        renewals.stream().map(Renewal::withoutError).toList(),
+                        ordering,
+                        challenge,
+                        answering,
+                        needs,
+                        gives));
+    }
+
+    private static byte[] compress(PeerReport report) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(bytes)) {
+            out.write(AcmeJson.write(report));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static PeerReport decode(ByteBuffer encoded) throws IOException {
+        byte[] bytes = new byte[encoded.remaining()];
+        encoded.get(encoded.position(), bytes);
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+            return AcmeJson.read(in, PeerReport.class);
+        }
+    }
+}

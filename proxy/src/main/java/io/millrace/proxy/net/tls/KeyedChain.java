@@ -1,0 +1,43 @@
+package io.millrace.proxy.net.tls;
+
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Set;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A certificate with its issuers and its private key, held in memory.
+ *
+ * @param chain the certificate itself first
+ */
+@NullMarked
+public record KeyedChain(List<X509Certificate> chain, PrivateKey key) {
+    public KeyedChain {
+        chain = List.copyOf(chain);
+    }
+
+    public X509Certificate leaf() {
+        return chain.get(0);
+    }
+
+    /** Whether the certificate has exactly this name, and the key is its own. */
+    public boolean isFor(String name) {
+        return Chain.names(leaf()).contains(name)
+                && !ChainOrder.chainOf(key, List.of(leaf())).isEmpty();
+    }
+
+    /** A context that is released when nothing refers to it any more. */
+    ServerContext newContext(String name, ServerTls.Plan plan, @Nullable Trust trust) throws SSLException {
+        ServerContext context = new ServerContext(new Identity(null, chain, key, null, Set.of(name)), plan, trust);
+        context.releaseWhenUnreachable();
+        return context;
+    }
+
+    @Override
+    public String toString() {
+        return "certificate " + leaf().getSerialNumber().toString(16);
+    }
+}
