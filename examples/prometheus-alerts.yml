@@ -85,6 +85,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.certificate }} is valid for {{ $value | humanizeDuration }} more"
+      - alert: MillraceCertificateRenewalFails
+        expr: millrace_acme_failing > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot get {{ $value }} certificates; see millrace ctl certificates"
       - alert: MillraceReloadRefused
         expr: increase(millrace_reload_total{result!="ok"}[10m]) > 0
         labels: { severity: warning }

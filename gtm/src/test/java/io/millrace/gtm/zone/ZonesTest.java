@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +41,33 @@ class ZonesTest {
         assertThat(find(zones, "x.a.eu.gtm.test").soa().record(0).getName()).hasToString("a.eu.gtm.test.");
         assertThat(find(zones, "eu.gtm.test").resolver()).isNull();
         assertThat(find(zones, "eu.gtm.test").soa().record(0).getName()).hasToString("gtm.test.");
+    }
+
+    @Test
+    void addedTextHidesNoWildcardAndKeepsStaticRecords() {
+        List<StaticRecord> records = List.of(
+                new StaticRecord.Txt("*.a.test", 60, "wildcard"),
+                new StaticRecord.Txt("static.a.test", 60, "static"),
+                new StaticRecord.Cname("alias.a.test", 60, "static.a.test"),
+                new StaticRecord.Cname("away.a.test", 60, "b.test"));
+        Domain domain = Domain.of("a.test", "ns.b.test");
+        Zones before =
+                Zones.of(List.of(new Domain("a.test", domain.nameServers(), 60, domain.soa(), records)), Map.of());
+        assertThat(Stream.of("alias.a.test", "_c.x.a.test", "away.a.test", "b.test")
+                        .map(before::textOwner))
+                .containsExactly("static.a.test", "_c.x.a.test", null, null);
+
+        Zones zones = before.withText(
+                Map.of("_c.x.a.test", List.of("1", "2"), "static.a.test", List.of("3"), "b.test", List.of("4")));
+        Function<String, List<String>> texts = name -> find(zones, name).records().stream()
+                .map(record -> record.getTTL() + " " + record.rdataToString())
+                .toList();
+        assertThat(texts.apply("_c.x.a.test")).containsExactly("0 1", "0 2");
+        assertThat(texts.apply("static.a.test")).containsExactly("60 static", "60 3");
+        assertThat(texts.apply("x.a.test"))
+                .isEqualTo(texts.apply("y._c.x.a.test"))
+                .containsExactly("60 wildcard");
+        assertThat(zones.textOwner("b.test")).isNull();
     }
 
     @Test

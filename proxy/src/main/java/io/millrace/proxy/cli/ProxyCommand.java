@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code millrace proxy}: one listener and one pool, configured by flags. */
+/** {@code millrace proxy}: one pool and its listeners, configured by flags. */
 @NullMarked
 @Command(
         name = "proxy",
@@ -36,7 +36,9 @@ final class ProxyCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "ADDRESS",
             required = true,
-            description = "Address to listen on, such as :8080, localhost:8080 or [::]:8080. Repeatable.")
+            description =
+                    "Address to listen on, such as :8080, localhost:8080 or [::]:8080. https://NAME listens on port 443"
+                            + " with a certificate from an ACME CA, and redirects port 80. Repeatable.")
     private List<String> from = new ArrayList<>();
 
     @Option(
@@ -48,6 +50,9 @@ final class ProxyCommand implements Callable<Integer> {
 
     @Option(names = "--protocol", paramLabel = "PROTOCOL", description = "http, tcp or udp (default: http).")
     private String protocol = "http";
+
+    @Mixin
+    private AcmeOptions acme = new AcmeOptions();
 
     @Option(names = "--print", description = "Print the equivalent configuration file and exit.")
     private boolean print;
@@ -64,7 +69,7 @@ final class ProxyCommand implements Callable<Integer> {
         if (!print) {
             log.apply();
         }
-        ProxyConfigText config = new ProxyConfigText(protocol(), from, to, log.level(), log.format());
+        ProxyConfigText config = new ProxyConfigText(protocol(), from, to, acme, log.level(), log.format());
         ConfigReader.Valid read = config.read();
         if (!print) {
             return Foreground.run(null, read, command.getErr(), orders -> {});

@@ -9,8 +9,14 @@ import io.millrace.proxy.config.LogConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.control.client.CommandFailure;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -30,6 +36,8 @@ final class ProxyConfigText {
 
     private static final Pattern PORT_ONLY = Pattern.compile(":?[0-9]+");
 
+    private static final Pattern SITE = Pattern.compile("(?i)https://([^:/]+)(?::([0-9]+))?/?");
+
     private final String text;
 
     /** Errors: for an address that contradicts the protocol or cannot be written as plain text. */
@@ -37,6 +45,7 @@ final class ProxyConfigText {
             Protocol protocol,
             List<String> from,
             List<String> to,
+            AcmeOptions acme,
             LogConfig.@Nullable Level level,
             LogConfig.@Nullable Format format)
             throws CommandFailure {
@@ -46,11 +55,33 @@ final class ProxyConfigText {
             yaml.append(level == null ? "" : "  level: " + word(level) + "\n");
             yaml.append(format == null ? "" : "  format: " + word(format) + "\n");
         }
-        yaml.append("listeners:\n  - name: proxy\n    bind:\n");
+        Set<String> names = new LinkedHashSet<>();
+        Set<String> secure = new LinkedHashSet<>();
+        List<String> plain = new ArrayList<>();
         for (String address : from) {
-            yaml.append(item(bind(literal(FROM, address), protocol)));
+            if (scheme(literal(FROM, address)).equals("https") && protocol == Protocol.HTTP) {
+                Matcher site = SITE.matcher(address);
+                if (!site.matches()) {
+                    throw CommandFailure.misused(FROM + ": not a site (expected: https://NAME or https://NAME:PORT)");
+                }
+                names.add(site.group(1).toLowerCase(Locale.ROOT));
+                secure.add(":" + Objects.requireNonNullElse(site.group(2), "443"));
+            } else {
+                plain.add(bind(address, protocol));
+            }
         }
-        yaml.append("    protocol: ").append(word(protocol)).append("\n    pool: backends\n");
+        yaml.append(acme.yaml(!names.isEmpty())).append("listeners:\n");
+        if (!plain.isEmpty()) {
+            yaml.append(listener("proxy", plain, word(protocol)));
+        }
+        if (!names.isEmpty()) {
+            yaml.append(listener("https", secure, "https")).append("    tls:\n      acme:\n");
+            names.forEach(name -> yaml.append("  ").append(item(name)));
+            yaml.append(
+                    plain.stream().anyMatch(bind -> bind.matches("(.*:)?80"))
+                            ? ""
+                            : redirect(secure.iterator().next().substring(1)));
+        }
         yaml.append("pools:\n  - name: backends\n");
         // A UDP backend need not listen on TCP, and a UDP check needs a payload.
         yaml.append(protocol == Protocol.UDP ? "" : "    health-check: { type: tcp }\n");
@@ -60,6 +91,17 @@ final class ProxyConfigText {
             yaml.append(item(endpoint(literal(TO, address), protocol)));
         }
         text = yaml.toString();
+    }
+
+    private static String listener(String name, Collection<String> binds, String protocol) {
+        return "  - name: " + name + "\n    bind:\n"
+                + binds.stream().map(ProxyConfigText::item).collect(Collectors.joining()) + "    protocol: " + protocol
+                + "\n    pool: backends\n";
+    }
+
+    private static String redirect(String port) {
+        return "  - { name: redirect, bind: \":80\", protocol: http, redirect: { scheme: https"
+                + (port.equals("443") ? "" : ", port: " + port) + " } }\n";
     }
 
     String text() {
@@ -83,7 +125,9 @@ final class ProxyConfigText {
     private static void rejectLoop(Config config) throws CommandFailure {
         for (EndpointConfig endpoint : config.pools().get(0).zones().get(0).endpoints()) {
             InetSocketAddress to = endpoint.address();
-            if (config.listeners().get(0).binds().stream().anyMatch(from -> accepts(from, to))) {
+            if (config.listeners().stream()
+                    .flatMap(listener -> listener.binds().stream())
+                    .anyMatch(from -> accepts(from, to))) {
                 throw CommandFailure.misused(TO + ": " + IpLiteral.textWithPort(to) + " is this proxy's own " + FROM
                         + " address (expected: the address of a backend)");
             }
@@ -103,7 +147,8 @@ final class ProxyConfigText {
     }
 
     private static ConfigProblem ofFlag(ConfigProblem problem) {
-        String flag = problem.path().startsWith("listeners") ? FROM : TO;
+        String flag = Objects.requireNonNullElse(
+                AcmeOptions.flagOf(problem.path()), problem.path().startsWith("listeners") ? FROM : TO);
         return new ConfigProblem(flag, 0, 0, "", problem.message().replaceAll("; first on line [0-9]+", ""));
     }
 
@@ -120,10 +165,6 @@ final class ProxyConfigText {
         String scheme = scheme(address);
         if (scheme.isEmpty()) {
             return address;
-        }
-        if (scheme.equals("https")) {
-            throw CommandFailure.misused(FROM + ": https:// needs a certificate (expected: HOST:PORT; for TLS,"
-                    + " save the output of --print and add a tls section)");
         }
         if (!scheme.equals(word(protocol))) {
             throw mismatch(FROM, scheme, protocol);

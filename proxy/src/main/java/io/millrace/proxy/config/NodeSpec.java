@@ -52,7 +52,7 @@ final class NodeSpec {
             "state-dir",
             new DirectoryOrOff(),
             "$" + STATE_DIR_VARIABLE + ", else off",
-            "Directory in which overrides and failback holds survive a restart. A change needs millrace upgrade or a restart");
+            "Directory in which overrides, failback holds and ACME certificates survive a restart. A change needs millrace upgrade or a restart");
     private static final Key<Integer> CONNECTIONS = Key.withDefault(
             "connections",
             Scalars.autoOrWhole(1, ConfigSpec.MAX_CONNECTIONS),

@@ -28,8 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class TicketSharing implements Runnable {
+    static final int TOPIC = 8;
+
     private static final Logger LOG = LoggerFactory.getLogger(TicketSharing.class);
-    private static final int TOPIC = 8;
+
     private static final int VERSION = 1;
     private static final int MAX_LISTENER_BYTES = 4096;
 

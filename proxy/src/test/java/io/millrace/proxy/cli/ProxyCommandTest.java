@@ -73,6 +73,27 @@ final class ProxyCommandTest {
     }
 
     @Test
+    void asksForACertificateForEachHttpsName() {
+        Config config = printed("--from https://Example.com --from https://www.example.com/ --to 3000"
+                + " --email ops@example.com --accept-terms --state-dir /tmp/it's");
+        assertThat(config.node().stateDir()).hasToString("/tmp/it's");
+        assertThat(config.listeners())
+                .extracting(listener ->
+                        listener.protocol() + " " + listener.binds().get(0).getPort() + " " + listener.pools())
+                .containsExactly("HTTPS 443 [backends]", "HTTP 80 []");
+        assertThat(config.listeners().get(0).tls().acme().names()).containsExactly("example.com", "www.example.com");
+        assertThat(err).hasToString("");
+    }
+
+    @Test
+    void proxiesPort80InPlaceOfRedirectingItIfAskedTo() {
+        Config config = printed("--from https://example.com:8443 --from 80 --to 3000 --email a@b.c --accept-terms");
+        assertThat(config.listeners())
+                .extracting(listener -> listener.binds().get(0).getPort() + " " + listener.pools())
+                .containsExactly("80 [backends]", "8443 [backends]");
+    }
+
+    @Test
     void givesUdpBackendsNoTcpHealthCheck() {
         Config config = printed("--from 5353 --to udp://127.0.0.1:53 --protocol UDP");
         assertThat(config.listeners().get(0).protocol()).isEqualTo(Protocol.UDP);
@@ -93,6 +114,14 @@ final class ProxyCommandTest {
             --from 99999 --to 3000                          | --from: port out of range
             --from example.com:80 --to 3000                 | --from: host name
             --from https://localhost --to 3000              | --from: https:// needs a certificate
+            --from https://a.b --to 3000 --email a@b.c      | --accept-terms once you have read
+            --from 8080 --to 3000 --accept-terms            | --from: no address needs a certificate
+            --from https://a.b/c --to 3000                  | --from: not a site
+            --from https://a.b --to 3000 --protocol tcp     | --from: https:// with --protocol tcp
+            --from https://a.b --to 1 --accept-terms --email a          | --email:
+            --from https://a.b --to 1 --accept-terms --email ${A}@b     | --email: not plain text
+            --from https://1.2.3.4 --to 1 --accept-terms --email a@b.c  | --from: an address
+            --from https://*.a.b --to 1 --accept-terms --email a@b.c    | --from: the wildcard *.a.b needs DNS-01
             --from udp://:53 --to 3000                      | --from: udp:// with --protocol http
             --from 8080 --to app                            | --to:
             --from 8080 --to 8080                           | --to: 127.0.0.1:8080 is this proxy
@@ -126,8 +155,8 @@ final class ProxyCommandTest {
             StringBuilder address = new StringBuilder();
             random.ints(random.nextInt(1, 4), 0, pieces.size()).forEach(i -> address.append(pieces.get(i)));
             try {
-                ProxyConfigText text =
-                        new ProxyConfigText(Protocol.HTTP, List.of("80"), List.of("x" + address), null, null);
+                ProxyConfigText text = new ProxyConfigText(
+                        Protocol.HTTP, List.of("80"), List.of("x" + address), new AcmeOptions(), null, null);
                 assertThat(text.read().text().withoutSecrets().get("pools").toString())
                         .as("seed 21, round %d", round)
                         .isEqualTo("[{name=backends, health-check={type=tcp}, endpoints=[x" + address + "]}]");

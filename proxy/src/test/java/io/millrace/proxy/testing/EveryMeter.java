@@ -1,6 +1,7 @@
 package io.millrace.proxy.testing;
 
 import io.millrace.proxy.node.Reloads;
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +25,13 @@ public final class EveryMeter implements AutoCloseable {
     /** @param folder for its files */
     public static EveryMeter start(Path folder) throws Exception {
         Certificates.write(folder, "a", CERTIFICATE);
+        Certificates.writeAuthority(folder, "ca", Certificates.authority());
+        Certificates.write(
+                folder,
+                "node",
+                Certificates.serverBuilder(CertificateBuilder.Algorithm.ecp256, "node")
+                        .addExtendedKeyUsageClientAuth()
+                        .buildIssuedBy(Certificates.authority()));
         RevocationLists.write(
                 folder.resolve("a.crl"), CERTIFICATE, Instant.now().plus(1, ChronoUnit.DAYS));
         RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
@@ -59,9 +67,14 @@ public final class EveryMeter implements AutoCloseable {
                 admin: { tls: { certificate: %1$s/a.pem, key: %1$s/a.key, client-ca: %1$s/a.pem } }
                 alarms:
                   - { name: pager, command: [ /bin/true ], on: pool-empty }
-                cluster: { bind: 127.0.0.1:%3$d, peers: [ 127.0.0.1:1 ], ready-within: 1s }
+                acme: { accept-terms: true, directory: "https://127.0.0.1:1/" }
+                cluster:
+                  bind: 127.0.0.1:%3$d
+                  peers: [ 127.0.0.1:1 ]
+                  ready-within: 1s
+                  tls: { certificate: %1$s/node.pem, key: %1$s/node.key, ca: %1$s/ca.pem }
                 """.formatted(folder, backend.address(), freePort());
-        TestNode node = TestNode.start(text + GtmSetup.twoRegions());
+        TestNode node = TestNode.startWithState(folder.resolve("state"), text + GtmSetup.twoRegions());
         Reloads.of(node.node(), null, null, null, null);
         return new EveryMeter(backend, node);
     }

@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -56,6 +57,11 @@ public final class TestNode implements AutoCloseable {
     /** Starts one worker with this {@code node.memory-budget}. */
     public static TestNode startWithBudget(String budget, String text) throws Exception {
         return start(1, config(1, ", memory-budget: " + budget, text));
+    }
+
+    /** Starts a node that has a state directory until its first reload. */
+    public static TestNode startWithState(Path directory, String text) throws Exception {
+        return start(1, config(1, ", state-dir: " + directory, text));
     }
 
     private static TestNode start(int workers, Config config) throws Exception {

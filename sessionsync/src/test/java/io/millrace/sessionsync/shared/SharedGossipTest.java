@@ -81,6 +81,28 @@ class SharedGossipTest {
     }
 
     @Test
+    void aPeerThatKnowsEightTopicsGetsOnlyThose() {
+        start(2);
+        state(0).reports().publish(TOPIC, new byte[] {1});
+        state(0).reports().publish(9, new byte[] {9});
+        run(100);
+        assertThat(state(1).reports().current(9)).containsOnlyKeys("n0");
+
+        Member old = new Member("old", 1);
+        // A summary of the first release: its type, horizon, and no sums or sequences.
+        byte[] summary = ByteBuffer.allocate(1 + 8 + 8 + 1).put((byte) 1).array();
+        List<Integer> topics = new ArrayList<>();
+        assertThat(nodes.get(0).gossip().onMessage(old, summary, nowMillis * 1_000_000))
+                .isTrue();
+        nodes.get(0).gossip().turn(List.of(old), true, nowMillis * 1_000_000, (to, message) -> {
+            if (SharedCodec.decode(message) instanceof SharedMessage.Report report) {
+                topics.add(report.topic());
+            }
+        });
+        assertThat(topics).containsExactly(SharedState.APPLIED_TOPIC, TOPIC);
+    }
+
+    @Test
     void recordsCrossAStarAndOneWayLoss() {
         linked = (from, to) -> from == 0 || to == 0 || from + to == 3;
         lost = (from, to) -> from == 1 && to == 2;

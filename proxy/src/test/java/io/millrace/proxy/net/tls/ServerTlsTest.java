@@ -271,6 +271,23 @@ class ServerTlsTest {
     }
 
     @Test
+    void anotherNodeTakesTheTicketKeysOnlyWithTheSameRulesForClients() throws Exception {
+        CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
+        ServerTls first = load(config(null, files));
+        SslContext client = resuming(TlsProfile.INTERMEDIATE);
+        resumes(first, client);
+        TransferMessage keys = TransferMessage.of("keys", first::shareTicketKeys);
+
+        ServerTls same = load(config(null, files));
+        same.mergeTicketKeys(keys.body());
+        assertThat(resumes(same, client)).isTrue();
+        ServerTls closed =
+                load(config(new ClientAuthConfig(true, home.writeAuthority(Certificates.authority()), null), files));
+        closed.mergeTicketKeys(keys.body());
+        assertThatThrownBy(() -> resumes(closed, client)).isInstanceOf(SSLException.class);
+    }
+
+    @Test
     void aTicketOfOneListenerIsNothingToAnother() throws Exception {
         TlsConfig config = config(null, home.write("a", Certificates.ecdsa("a.test")));
         SslContext client = resuming(TlsProfile.INTERMEDIATE);

@@ -2,10 +2,14 @@ package io.millrace.proxy.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.transfer.TransferMessage;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keys of session tickets over time. */
@@ -41,6 +45,34 @@ class TicketKeysTest {
 
         assertThat(keys.rotate(2 * ROTATION)).isTrue();
         assertThat(keys.keys()).hasSize(1).doesNotContain(first);
+    }
+
+    private static void pass(TicketKeys from, TicketKeys to, long laterMillis) throws IOException {
+        to.merge(TransferMessage.of("keys", from::share).body(), 0, System.currentTimeMillis() + laterMillis);
+    }
+
+    private static TicketKeys hourly() {
+        return new TicketKeys(new SecureRandom(), TimeUnit.HOURS.toNanos(1), 0);
+    }
+
+    @Test
+    void nodesAgreeOnOneIssuingKeyAndKeepABoundedNumber() throws IOException {
+        TicketKeys first = hourly();
+        for (int restart = 0; restart < 40; restart++) {
+            TicketKeys other = hourly();
+            pass(first, other, 0);
+            pass(other, first, 0);
+            assertThat(other.keys().get(0).name()).isEqualTo(first.keys().get(0).name());
+        }
+        assertThat(first.keys()).hasSize(16);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-60, 1", "-1, 2", "90, 2", "121, 1"})
+    void aSharedKeyIsTakenOnlyWithinItsLifetime(int ageMinutes, int keys) throws IOException {
+        TicketKeys own = hourly();
+        pass(hourly(), own, TimeUnit.MINUTES.toMillis(ageMinutes));
+        assertThat(own.keys()).hasSize(keys);
     }
 
     @Test

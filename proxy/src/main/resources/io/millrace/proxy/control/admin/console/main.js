@@ -3,6 +3,7 @@
 import {AccountView} from './account.js';
 import {CacheView} from './cache.js';
 import {CapacityView} from './capacity.js';
+import {CertificatesView} from './certificates.js';
 import {TokenDialog, WarningDialog} from './dialog.js';
 import {DrillBanner, DrillPanel, StopDialog} from './drill.js';
 import {DrillDialog} from './drill-dialog.js';
@@ -59,7 +60,7 @@ const views = [top, new NowView(orders), traffic, gtm,
   new EgressView(document.getElementById('traffic'), orders),
   new DrillBanner(document.getElementById('drill'), (drill) => stopDrill.ask(drill)),
   new ReloadPanel(beside, dialogs, api),
-  new CacheView(beside),
+  new CacheView(beside), new CertificatesView(beside),
   new DrillPanel(beside, api, (picture) => newDrill.ask(picture)),
   new CapacityView(beside, api.get), new EventsView(beside), new AccountView(beside, (pool, client) => link.endpointOf(pool, client))];
 

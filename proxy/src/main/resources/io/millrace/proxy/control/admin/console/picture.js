@@ -39,6 +39,7 @@ export function pictureOf(report, history) {
     reload: report.reload,
     capacity: report.capacity,
     cache,
+    acme: report.acme,
     links: report.links ?? [],
     problems: report.problems,
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,

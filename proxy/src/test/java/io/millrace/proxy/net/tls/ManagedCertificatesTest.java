@@ -1,0 +1,154 @@
+package io.millrace.proxy.net.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.proxy.config.AcmeNames;
+import io.millrace.proxy.config.CertificateFiles;
+import io.millrace.proxy.config.ClientAuthConfig;
+import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.CleanState;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.netty.pkitesting.X509Bundle;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Certificates that arrive at run time, beside those of files. */
+@ExtendWith(CleanState.class)
+class ManagedCertificatesTest {
+    private final ManagedCertificates managed = new ManagedCertificates();
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private TlsFolder home;
+
+    @BeforeEach
+    void open() {
+        home = new TlsFolder(directory);
+    }
+
+    private ServerTls listener(AcmeNames names, ClientAuthConfig auth, CertificateFiles... files) {
+        TlsConfig plain = TlsFolder.config(auth, files);
+        ServerTls tls = TlsFolder.load(new TlsConfig(
+                plain.certificates(),
+                plain.unknownNames(),
+                plain.profile(),
+                plain.alpn(),
+                plain.handshakeTimeout(),
+                plain.maxHandshakes(),
+                plain.tickets(),
+                auth,
+                null,
+                names));
+        managed.attach(List.of(tls));
+        managed.activate(Map.of("web", tls));
+        return tls;
+    }
+
+    private static AcmeNames listed(String... names) {
+        return new AcmeNames(new LinkedHashSet<>(List.of(names)), false);
+    }
+
+    private static KeyedChain chain(String name) {
+        X509Bundle bundle = Certificates.ecdsa(name);
+        return new KeyedChain(
+                List.of(bundle.getCertificate()), bundle.getKeyPair().getPrivate());
+    }
+
+    private X509Certificate issue(String name) {
+        KeyedChain chain = chain(name);
+        managed.put(name, chain);
+        return chain.leaf();
+    }
+
+    private X509Certificate shown(ServerTls tls, String name) throws SSLException {
+        SslContext client = home.client(TlsFolder.trusting().endpointIdentificationAlgorithm(null));
+        try (EnginePair pair = TlsFolder.pair(tls, client, name).connected()) {
+            return (X509Certificate) pair.client.getSession().getPeerCertificates()[0];
+        }
+    }
+
+    @Test
+    void aNameIsRefusedUntilItsCertificateArrivesAndKeepsItInAReload() throws Exception {
+        ServerTls tls = listener(listed("a.test", "b.test"), null);
+        X509Certificate other = issue("b.test");
+        assertThat(tls.newEngineOrNull(ByteBufAllocator.DEFAULT, "a.test", EcCurve.ALL))
+                .isNull();
+        assertThat(shown(tls, null)).isEqualTo(other);
+        X509Certificate own = issue("a.test");
+        assertThat(shown(tls, "a.test")).isEqualTo(own);
+        assertThat(shown(listener(listed("a.test"), null), "a.test")).isEqualTo(own);
+    }
+
+    @Test
+    void anExactNameWinsOverAWildcardAndOtherwiseTheManagedCertificateOverAFile() throws Exception {
+        X509Bundle file = Certificates.ecdsa("a.test", "file.w.test");
+        ServerTls tls = listener(listed("a.test", "*.w.test"), null, home.write("file", file));
+        assertThat(shown(tls, "a.test")).isEqualTo(file.getCertificate());
+        X509Certificate exact = issue("a.test");
+        X509Certificate wildcard = issue("*.w.test");
+        assertThat(shown(tls, "a.test")).isEqualTo(exact);
+        assertThat(shown(tls, "other.w.test")).isEqualTo(wildcard);
+        assertThat(shown(tls, "file.w.test")).isEqualTo(file.getCertificate());
+        assertThat(shown(tls, null)).isEqualTo(file.getCertificate());
+    }
+
+    @Test
+    void hostsOfRoutesThatAFileCoversAreNotWanted() {
+        listener(
+                new AcmeNames(Set.of("a.test", "x.w.test", "*.w.test"), true),
+                null,
+                home.write("file", Certificates.ecdsa("*.w.test")));
+        assertThat(managed.wanted()).containsExactly("a.test");
+    }
+
+    @Test
+    void aTicketSurvivesARenewal() throws Exception {
+        ServerTls tls = listener(listed("a.test"), null);
+        issue("a.test");
+        SslContext client = home.client(TlsFolder.trusting());
+        TlsFolder.resumes(tls, client);
+        issue("a.test");
+        assertThat(TlsFolder.resumes(tls, client)).isTrue();
+    }
+
+    @Test
+    void aChangedClientCaAppliesToManagedCertificatesToo() throws Exception {
+        ServerTls tls = listener(
+                listed("a.test"), new ClientAuthConfig(true, home.writeAuthority(Certificates.authority()), null));
+        issue("a.test");
+        SslContext client = home.showing(Certificates.client(Certificates.authority(), "CN=anna"));
+        TlsFolder.resumes(tls, client);
+        home.writeAuthority(Certificates.newAuthority("another"));
+        tls.reread(0, new Loading());
+        assertThatThrownBy(() -> TlsFolder.resumes(tls, client)).isInstanceOf(SSLException.class);
+    }
+
+    @Test
+    void onlyTheChallengesProtocolAloneAndItsNameGetTheChallenge() throws Exception {
+        ServerTls tls = listener(listed("a.test"), null);
+        Function<List<String>, Boolean> answers =
+                protocols -> tls.answersChallenge(new ClientHello("a.test", "", protocols, EcCurve.ALL));
+        managed.answer(Map.of("a.test", chain("a.test")));
+        assertThat(answers.apply(List.of("acme-tls/1"))).isTrue();
+        assertThat(answers.apply(List.of("acme-tls/1", "h2"))).isFalse();
+        assertThat(answers.apply(List.of())).isFalse();
+        managed.answer(Map.of("b.test", chain("b.test")));
+        assertThat(answers.apply(List.of("acme-tls/1"))).isFalse();
+    }
+}
