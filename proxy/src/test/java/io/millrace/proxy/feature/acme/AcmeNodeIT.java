@@ -81,7 +81,7 @@ class AcmeNodeIT {
             Await.until(
                     "the end of the alarm",
                     () -> read(node, "/events").toString().contains("CERTIFICATE_RENEWED"));
-            assertThat(node.json("/status").toString()).doesNotContain("a.test");
+            assertThat(node.json("/status").at("/problems/items").toString()).isEqualTo("[]");
             assertThat(node.get("/metrics").text()).doesNotContain("acme");
         }
     }
