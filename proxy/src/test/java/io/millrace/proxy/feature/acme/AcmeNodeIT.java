@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose CA is down, through the admin API. */
 @ExtendWith(CleanState.class)
-@ExpectedLog({"acme: no certificate for a.test", "CERTIFICATE_FAILING"})
+@ExpectedLog({"can reach no listener directly", "acme: no certificate for a.test", "CERTIFICATE_FAILING"})
 @Tag("lab")
 class AcmeNodeIT {
     private static final String FILE = """
