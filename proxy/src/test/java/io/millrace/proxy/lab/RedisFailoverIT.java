@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.TestNode;
@@ -117,15 +118,21 @@ class RedisFailoverIT {
             assertThat(ask(replica, "REPLICAOF 127.0.0.1 " + primary)).isEqualTo("+OK");
         }
 
-        /** Waits until only the primary is UP. A replica would refuse the writes that follow. */
+        /**
+         * Waits until only the primary is UP and has all traffic. The routing follows a verdict a moment later, and a
+         * replica would refuse the writes.
+         */
         private static void awaitPrimary(TestNode node, int port) throws IOException {
-            List<Health> expected = port == FIRST ? List.of(Health.UP, Health.DOWN) : List.of(Health.DOWN, Health.UP);
-            Await.until(
-                    "the primary on port " + port,
-                    () -> node.node().health().pools().get(0).members().stream()
-                            .map(member -> member.health())
-                            .toList()
-                            .equals(expected));
+            int index = port == FIRST ? 0 : 1;
+            Await.until("the primary on port " + port, () -> {
+                var members = node.node().health().pools().get(0).members();
+                MemberStatus primary = members.get(index);
+                MemberStatus other = members.get(1 - index);
+                return primary.health() == Health.UP
+                        && primary.share() > 0
+                        && other.health() == Health.DOWN
+                        && other.share() == 0;
+            });
             for (int i = 0; i < 4; i++) {
                 assertThat(ask(LISTENER, "SET writer " + port)).isEqualTo("+OK");
             }

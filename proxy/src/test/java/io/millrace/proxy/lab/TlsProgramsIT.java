@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +74,7 @@ final class TlsProgramsIT {
                 + ", " + files(rsa) + " ] }";
         var keys = Certificates.ecdsa(NAME).toKeyManagerFactory().getKeyManagers();
         for (int i = 0; i < 3; i++) {
-            secure.add(RecordingBackend.startTls(TlsClients.context(keys), BackendScript.ok("within")));
+            secure.add(RecordingBackend.startTls(TlsClients.context(keys), oneHandshakeAtATime()));
         }
         node = LabNode.start("""
                 node: { name: lab, workers: 2 }
@@ -97,6 +98,20 @@ final class TlsProgramsIT {
                         "SECURE",
                         secure.stream().map(each -> '"' + each.address() + '"').collect(Collectors.joining(", ")))
                 .replace("ENDPOINT", backend.address()));
+    }
+
+    /**
+     * The JDK caches a TLS 1.2 session only after it has sent its Finished message. Without the lock, a quick client
+     * can reconnect to the right server before that server knows the session.
+     */
+    private static BackendScript oneHandshakeAtATime() {
+        Object lock = new Object();
+        return connection -> {
+            synchronized (lock) {
+                ((SSLSocket) connection.socket()).startHandshake();
+            }
+            BackendScript.ok("within").serve(connection);
+        };
     }
 
     private static String files(Certificates.PemFiles files) {
