@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class CertificateFormats {
     private static final int JKS_MAGIC = 0xfeedfeed;
+    private static final byte INDEFINITE_LENGTH = (byte) 0x80;
 
     private CertificateFormats() {}
 
@@ -25,7 +26,7 @@ final class CertificateFormats {
             throw new MaterialException("it is a JKS key store (expected: PEM or PKCS#12; convert it with"
                     + " keytool -importkeystore -deststoretype pkcs12)");
         }
-        if (Pkcs12.matches(file)) {
+        if (isPkcs12(file)) {
             return Pkcs12.blocks(file, password);
         }
         if (PemText.isBinary(file)) {
@@ -38,8 +39,22 @@ final class CertificateFormats {
         return blocks;
     }
 
+    /** Whether the file starts with a sequence whose first element is version 3, which no key or certificate does. */
+    private static boolean isPkcs12(byte[] file) {
+        if (file.length < 2 || file[0] != Der.SEQUENCE) {
+            return false;
+        }
+        int at = 2 + (file[1] < 0 ? file[1] & 0x7f : 0);
+        return file.length > at + 2 && file[at] == Der.INTEGER && file[at + 1] == 1 && file[at + 2] == 3;
+    }
+
     private static boolean isKey(byte[] der) throws MaterialException {
-        return Der.takeOrNull(Der.take(Ber.toDer(der), Der.SEQUENCE), Der.INTEGER) != null;
+        if (der.length > 1 && der[1] == INDEFINITE_LENGTH) {
+            // PKCS#7 in BER. The JDK would follow its nesting until the stack overflows.
+            Pkcs12.sequence(der);
+            return false;
+        }
+        return Der.takeOrNull(Der.take(ByteBuffer.wrap(der), Der.SEQUENCE), Der.INTEGER) != null;
     }
 
     private static List<Pem.Block> certificates(byte[] der) throws MaterialException {

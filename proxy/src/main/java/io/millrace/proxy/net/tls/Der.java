@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * As much of DER as the envelopes of private keys need.
+ * As much of DER as unencrypted keys and OCSP responses need, so that they load without Bouncy Castle.
  *
  * <p>Errors: {@link MaterialException} for what is not DER. Spec: X.690.
  */

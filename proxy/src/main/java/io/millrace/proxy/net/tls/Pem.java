@@ -3,6 +3,7 @@ package io.millrace.proxy.net.tls;
 import io.millrace.healthcheck.probe.PemText;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,6 @@ import java.util.Map;
  */
 final class Pem {
 
-    private static final String BEGIN = "-----BEGIN ";
-    private static final String END = "-----END ";
     private static final String DASHES = "-----";
 
     private Pem() {}
@@ -31,60 +30,44 @@ final class Pem {
 
     static List<Block> blocks(byte[] text) throws MaterialException {
         List<Block> blocks = new ArrayList<>();
-        Open open = null;
-        for (String raw : PemText.normalize(text).split("\n")) {
-            String line = raw.strip();
-            if (open == null) {
-                open = isBoundary(line, BEGIN) ? new Open(label(line, BEGIN)) : null;
-            } else if (isBoundary(line, END)) {
-                blocks.add(open.ended(label(line, END)));
-                open = null;
-            } else {
-                open.add(line);
+        Iterator<String> lines = List.of(PemText.normalize(text).split("\n")).iterator();
+        while (lines.hasNext()) {
+            String label = labelOrNull(lines.next().strip(), "-----BEGIN ");
+            if (label != null) {
+                blocks.add(block(label, lines));
             }
-        }
-        if (open != null) {
-            throw new MaterialException("the block " + open.label + " has no end (expected: PEM)");
         }
         return blocks;
     }
 
-    private static boolean isBoundary(String line, String kind) {
-        return line.startsWith(kind) && line.endsWith(DASHES) && line.length() > kind.length() + DASHES.length();
-    }
-
-    private static String label(String line, String kind) {
-        return line.substring(kind.length(), line.length() - DASHES.length());
-    }
-
-    /** A block that has begun. */
-    private static final class Open {
-        private final String label;
-        private final Map<String, String> fields = new LinkedHashMap<>();
-        private final StringBuilder base64 = new StringBuilder();
-
-        Open(String label) {
-            this.label = label;
-        }
-
-        void add(String line) {
+    private static Block block(String label, Iterator<String> lines) throws MaterialException {
+        Map<String, String> fields = new LinkedHashMap<>();
+        StringBuilder base64 = new StringBuilder();
+        while (lines.hasNext()) {
+            String line = lines.next().strip();
+            String end = labelOrNull(line, "-----END ");
             int colon = line.indexOf(':');
-            if (colon > 0 && base64.length() == 0) {
+            if (label.equals(end)) {
+                try {
+                    return new Block(label, fields, Base64.getDecoder().decode(base64.toString()));
+                } catch (IllegalArgumentException e) {
+                    throw new MaterialException("the block " + label + " is not base64 (expected: PEM)");
+                }
+            } else if (end != null) {
+                throw new MaterialException("the block " + label + " ends as " + end + " (expected: PEM)");
+            } else if (colon > 0 && base64.length() == 0) {
                 fields.put(line.substring(0, colon), line.substring(colon + 1).strip());
             } else {
                 base64.append(line);
             }
         }
+        throw new MaterialException("the block " + label + " has no end (expected: PEM)");
+    }
 
-        Block ended(String endLabel) throws MaterialException {
-            if (!endLabel.equals(label)) {
-                throw new MaterialException("the block " + label + " ends as " + endLabel + " (expected: PEM)");
-            }
-            try {
-                return new Block(label, fields, Base64.getDecoder().decode(base64.toString()));
-            } catch (IllegalArgumentException e) {
-                throw new MaterialException("the block " + label + " is not base64 (expected: PEM)");
-            }
-        }
+    private static String labelOrNull(String line, String start) {
+        int end = line.length() - DASHES.length();
+        return line.startsWith(start) && line.endsWith(DASHES) && end > start.length()
+                ? line.substring(start.length(), end)
+                : null;
     }
 }

@@ -1,26 +1,18 @@
 package io.millrace.proxy.net.tls;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.List;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKey;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
  * Private keys as they stand in PEM files: PKCS#8, PKCS#1 and SEC1, in clear or under a password.
  *
  * <p>Errors: {@link MaterialException}; its message tells nothing of the key. Why: the JDK reads PKCS#8 alone, so the two older
- * forms, which it contains, are put into its envelope. A library for this would be larger than the rest of the program.
+ * forms, which it contains, are put into its envelope. Only encrypted keys use Bouncy Castle, whose signed jars slow the start.
  */
 final class PrivateKeys {
 
@@ -52,7 +44,7 @@ final class PrivateKeys {
     private static PrivateKey key(Pem.Block block, char[] passwordOrNull) throws MaterialException {
         return switch (block.label()) {
             case "PRIVATE KEY" -> pkcs8(block.content());
-            case "ENCRYPTED PRIVATE KEY" -> pkcs8(decrypted(block.content(), required(passwordOrNull)));
+            case "ENCRYPTED PRIVATE KEY" -> pkcs8(KeyDecryption.pkcs8(block.content(), required(passwordOrNull)));
             case "RSA PRIVATE KEY" -> pkcs8(envelope(RSA, NULL, clear(block, passwordOrNull)));
             case "EC PRIVATE KEY" -> sec1(clear(block, passwordOrNull));
             default -> throw new MaterialException("a " + block.label() + " is no key for this" + EXPECTED);
@@ -60,8 +52,8 @@ final class PrivateKeys {
     }
 
     private static byte[] clear(Pem.Block block, char[] passwordOrNull) throws MaterialException {
-        return OldPemCipher.isEncrypted(block)
-                ? OldPemCipher.decrypted(block, required(passwordOrNull))
+        return block.fields().getOrDefault("Proc-Type", "").contains("ENCRYPTED")
+                ? KeyDecryption.traditional(block, required(passwordOrNull))
                 : block.content();
     }
 
@@ -108,50 +100,5 @@ final class PrivateKeys {
             return "EC";
         }
         throw new MaterialException("its private key is of another kind" + EXPECTED);
-    }
-
-    /** Decrypts an EncryptedPrivateKeyInfo. PKCS#12 encrypts certificates in the same way. */
-    static byte[] decrypted(byte[] content, char[] password) throws MaterialException {
-        try {
-            byte[] clear = Pbes2.decryptedOrNull(content, password);
-            return clear == null ? decryptedByJdk(content, password) : requireSequence(clear);
-        } catch (NoSuchAlgorithmException | IOException e) {
-            throw new MaterialException(
-                    "it is encrypted in a way that cannot be read (expected: PBES2 with PBKDF2 and AES-CBC or DES-EDE3-CBC)",
-                    e);
-        } catch (GeneralSecurityException e) {
-            throw new MaterialException("the password does not open it", e);
-        }
-    }
-
-    /** One wrong password in 256 yields valid padding. */
-    private static byte[] requireSequence(byte[] clear) throws GeneralSecurityException {
-        try {
-            Der.take(Ber.toDer(clear), Der.SEQUENCE);
-            return clear;
-        } catch (MaterialException e) {
-            throw new GeneralSecurityException(e);
-        }
-    }
-
-    /** Opens PKCS#8 as it was encrypted before PBES2. */
-    private static byte[] decryptedByJdk(byte[] content, char[] password)
-            throws GeneralSecurityException, IOException, MaterialException {
-        PBEKeySpec secret = new PBEKeySpec(password);
-        try {
-            EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(content);
-            SecretKey key = SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(secret);
-            Cipher cipher = Cipher.getInstance(info.getAlgName());
-            cipher.init(Cipher.DECRYPT_MODE, key, info.getAlgParameters());
-            return requireSequence(cipher.doFinal(info.getEncryptedData()));
-        } catch (GeneralSecurityException e) {
-            if (CharBuffer.wrap(password).chars().anyMatch(letter -> letter > '~')) {
-                throw new MaterialException(
-                        "its legacy encryption needs a password in ASCII (expected: AES, the default of OpenSSL 3)", e);
-            }
-            throw e;
-        } finally {
-            secret.clearPassword();
-        }
     }
 }

@@ -18,11 +18,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.Security;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -104,6 +106,7 @@ class CertificateFormatsTest {
         "legacy, secret",
         "keytool, secret",
         "utf8, gehëim",
+        "legacy-utf8, gehëim",
         "empty,",
         "empty, ''",
         "legacy-empty,",
@@ -132,7 +135,6 @@ class CertificateFormatsTest {
         "legacy, wrong, the password does not open it",
         "openssl3, , it is PKCS#12 with a password (expected: password-file",
         "legacy, , it is PKCS#12 with a password (expected: password-file",
-        "legacy-utf8, gehëim, its legacy encryption needs a password in ASCII",
         "ca-openssl, , it has no private key"
     })
     void pkcs12IsRefusedWithTheReason(String name, String password, String reason) throws IOException {
@@ -153,6 +155,22 @@ class CertificateFormatsTest {
                     .as("seed %d: %s", seed, thrown)
                     .isTrue();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3080, 40", "3080, 100000", "3080020103, 40", "3080020103, 100000"})
+    void deepNestingIsRefused(String start, int depth) {
+        byte[] file = HexFormat.of().parseHex(start + "3080".repeat(depth) + "0000".repeat(depth + 1));
+
+        assertThat(catchThrowable(() -> CertificateFormats.blocks(file, null)))
+                .isInstanceOf(MaterialException.class)
+                .hasMessageContaining("nested too deeply");
+    }
+
+    @Test
+    void decryptionRegistersNoProvider() throws Exception {
+        assertThat(Chain.certificates(pkcs12("legacy"), "secret".toCharArray())).hasSize(3);
+        assertThat(Security.getProvider(BouncyCastleProvider.PROVIDER_NAME)).isNull();
     }
 
     @Test

@@ -14,10 +14,15 @@ import java.security.SecureRandom;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
+import org.bouncycastle.asn1.pkcs.EncryptionScheme;
+import org.bouncycastle.asn1.pkcs.KeyDerivationFunc;
+import org.bouncycastle.asn1.pkcs.PBES2Parameters;
+import org.bouncycastle.asn1.pkcs.PBKDF2Params;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
@@ -100,17 +105,13 @@ class PrivateKeysTest {
 
     @Test
     void aPasswordThatIsHashedForHoursIsRefused() throws Exception {
-        var builder = new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_128_CBC)
-                .setProvider(BOUNCY_CASTLE)
-                .setIterationCount(0x1234)
-                .setPassword(PASSWORD);
-        byte[] encrypted = new PKCS8Generator(
-                        PrivateKeyInfo.getInstance(P256.getPrivate().getEncoded()), builder.build())
-                .generate()
-                .getContent();
-        String hex = HexFormat.of().formatHex(encrypted);
-        for (String rounds : List.of("0000", "8001")) {
-            byte[] changed = HexFormat.of().parseHex(hex.replace("02021234", "0202" + rounds));
+        for (int rounds : List.of(0, -32_767, 10_000_001)) {
+            var parameters = new PBES2Parameters(
+                    new KeyDerivationFunc(PKCSObjectIdentifiers.id_PBKDF2, new PBKDF2Params(new byte[8], rounds)),
+                    new EncryptionScheme(PKCS8Generator.AES_128_CBC, new DEROctetString(new byte[16])));
+            byte[] changed = new EncryptedPrivateKeyInfo(
+                            new AlgorithmIdentifier(PKCSObjectIdentifiers.id_PBES2, parameters), new byte[16])
+                    .getEncoded();
 
             assertThatThrownBy(() -> read(pem(() -> new PemObject("ENCRYPTED PRIVATE KEY", changed)), PASSWORD))
                     .hasMessage("its password is hashed too often or never (expected: 1 to 10000000 rounds)");
