@@ -58,6 +58,13 @@ final class Programs {
         return find("redis-server", "redis-server");
     }
 
+    /** Also looks where .ci/common unpacks it, and first, because the system's may be too old. */
+    static String pebble() {
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+        Path unpacked = Path.of(cache, "millrace-ci/pebble/usr/bin/pebble");
+        return Files.isExecutable(unpacked) ? unpacked.toString() : find("pebble", "pebble, 2.6 or later");
+    }
+
     static String chromium() {
         return find("chromium", "chromium");
     }
