@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the session ticket keys of listeners with the same name, so that a client resumes its TLS session on any node.
- * Each node reports all keys that it has, so they outlive the node that made them. Only for a cluster with mTLS.
+ * Exchanges the session ticket keys of listeners with the same name, so that a client resumes its TLS session on any
+ * node. Each node reports all keys that it has, so they outlive the node that made them. Only for a cluster with mTLS.
  *
  * <pre>
  *   report  version 1  {listener  length 2  keys}*

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start of a node with unencrypted PEM files, in a child process because the tests themselves use Bouncy Castle. */
+/**
+ * The start of a node with unencrypted PEM files, in a child process because the tests themselves use Bouncy Castle.
+ */
 @Timeout(120)
 @Tag("lab")
 final class PemStartIT {

@@ -22,7 +22,7 @@ final class OffKeysTest {
     private static final Map<String, String> BASE = Map.ofEntries(
             entry(
                     "",
-                    "admin: {}, listeners: { name: l, bind: 80, protocol: http, pool: p }, pools: { name: p, endpoints: a:1 }"),
+                    "admin: {}, node: { state-dir: state }, listeners: { name: l, bind: 80, protocol: http, pool: p }, pools: { name: p, endpoints: a:1 }"),
             entry("listeners", """
                     name: l, bind: 80, protocol: https, tls: { certificates: { certificate: a.pem } }, routes: { pool: p }, max-body: 1k, \
                     rate-limit: { rate: 1/s }, auth: { forward: { pool: p } }, compression: on, cache: on, \
@@ -43,6 +43,7 @@ final class OffKeysTest {
             entry("listeners.routes.response-rate", "rate: 1Mbit"),
             entry("listeners.static", "root: ."),
             entry("listeners.routes.static", "root: ."),
+            entry("acme", "email: a@b.test, accept-terms: true"),
             entry("links", "name: k, source: 10.0.0.1"),
             entry("pools", "name: p, endpoints: a:1, tls: on, proxy-protocol: v2"),
             entry("pools.hash", "on: source"),
@@ -63,6 +64,7 @@ final class OffKeysTest {
             "backup",
             "bandwidth-group",
             "body",
+            "certificates",
             "command",
             "else",
             "expect",
@@ -174,7 +176,11 @@ final class OffKeysTest {
 
         assertThat(refused)
                 .as("switches that the rest of their base needs")
-                .containsExactlyInAnyOrder("listeners.tls", "listeners.auth.forward", "listeners.routes.auth.forward");
+                .containsExactlyInAnyOrder(
+                        "acme.accept-terms",
+                        "listeners.tls",
+                        "listeners.auth.forward",
+                        "listeners.routes.auth.forward");
     }
 
     @Test

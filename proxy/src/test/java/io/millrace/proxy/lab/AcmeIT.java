@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class AcmeIT {
     private static final String WWW = "www.example.test";
 
-    /** A renewal may start as late as the last sixth of this lifetime, which must be enough on an overloaded machine. */
+    /**
+     * A renewal may start as late as the last sixth of this lifetime, which must be enough on an overloaded machine.
+     */
     private static final int SHORT_SECONDS = 18;
 
     private static final String LISTENERS = """

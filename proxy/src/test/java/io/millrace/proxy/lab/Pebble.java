@@ -27,7 +27,8 @@ import javax.net.ssl.TrustManagerFactory;
 /**
  * The ACME test CA, with Unbound as its resolver and as the DNS provider of {@code example.test}.
  *
- * <p>Each start has a new root and no accounts. Pebble rejects some valid nonces and reuses some authorizations, at random.
+ * <p>Each start has a new root and no accounts. Pebble rejects some valid nonces and reuses some authorizations, at
+ * random.
  */
 final class Pebble implements AutoCloseable {
     /** Where the names of the zone point to, and its delegations. */
@@ -133,7 +134,9 @@ final class Pebble implements AutoCloseable {
         }
     }
 
-    /** A full handshake with port 443 of {@code address}, which verifies the name, the dates and the chain to this root. */
+    /**
+     * A full handshake with port 443 of {@code address}, which verifies the name, the dates and the chain to this root.
+     */
     SSLSocket connect(String address, String name, KeyManager... clientKeys)
             throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS session resumption across real nodes. Each node has its own certificate, so a resumed session shows where it began. */
+/**
+ * TLS session resumption across real nodes. Each node has its own certificate, so a resumed session shows where it
+ * began.
+ */
 @Tag("lab")
 final class TicketSharingIT {
     @TempDir

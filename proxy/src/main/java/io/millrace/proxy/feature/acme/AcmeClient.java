@@ -43,7 +43,10 @@ import org.shredzone.acme4j.toolbox.AcmeUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The CA of an {@code acme} section, through acme4j. Threading: one thread at a time. Limits: {@link #MAX_WAIT} for each step of an order. */
+/**
+ * The CA of an {@code acme} section, through acme4j. Threading: one thread at a time. Limits: {@link #MAX_WAIT} for
+ * each step of an order.
+ */
 @NullMarked
 final class AcmeClient implements AcmeCa {
     private static final Logger LOG = LoggerFactory.getLogger(AcmeClient.class);

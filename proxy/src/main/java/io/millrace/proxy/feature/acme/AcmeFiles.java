@@ -3,12 +3,15 @@ package io.millrace.proxy.feature.acme;
 import io.millrace.proxy.control.decision.StateDirectory;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.KeyedChain;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -79,7 +82,7 @@ final class AcmeFiles {
     }
 
     @Nullable
-    AccountKey account() {
+    AccountKey account() throws IOException {
         return read(directory.resolve("account.json"), AccountKey.class, key -> {
             key.parse();
             return key;
@@ -87,7 +90,7 @@ final class AcmeFiles {
     }
 
     @Nullable
-    NameState state(String name) {
+    NameState state(String name) throws IOException {
         return read(fileOf(directory, name), StoredName.class, stored -> parse(name, stored));
     }
 
@@ -103,8 +106,7 @@ final class AcmeFiles {
     KeyedChain ofOtherCa(String name) {
         try (Stream<Path> all = Files.list(directory.resolve("..").normalize())) {
             return all.filter(other -> !other.equals(directory))
-                    .map(other -> read(fileOf(other, name), StoredName.class, stored -> parse(name, stored)))
-                    .flatMap(state -> Stream.ofNullable(state == null ? null : state.certificate()))
+                    .flatMap(other -> Stream.ofNullable(certificateIn(other, name)))
                     .max(Comparator.comparing(certificate -> certificate.leaf().getNotAfter()))
                     .orElse(null);
         } catch (IOException | UncheckedIOException noDirectory) {
@@ -112,17 +114,43 @@ final class AcmeFiles {
         }
     }
 
-    /** Null if there is no such file. One that cannot be used is moved aside, so that nothing overwrites it. */
-    private <S extends Record, T> @Nullable T read(Path file, Class<S> type, Parser<S, T> parser) {
-        if (!Files.isRegularFile(file)) {
+    private @Nullable KeyedChain certificateIn(Path caDirectory, String name) {
+        try {
+            NameState state = read(fileOf(caDirectory, name), StoredName.class, stored -> parse(name, stored));
+            return state == null ? null : state.certificate();
+        } catch (IOException e) {
+            LOG.warn("acme: {}", e.getMessage());
             return null;
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            return parser.parse(AcmeJson.read(in, type));
+    }
+
+    /**
+     * Null if there is no such file. One with unusable content is moved aside, so that nothing overwrites it.
+     *
+     * @throws IOException if the file cannot be read, which may pass
+     */
+    private <S extends Record, T> @Nullable T read(Path file, Class<S> type, Parser<S, T> parser) throws IOException {
+        byte[] content = contentOf(file);
+        try {
+            return content == null ? null : parser.parse(AcmeJson.read(new ByteArrayInputStream(content), type));
         } catch (IOException | GeneralSecurityException e) {
-            String why = e instanceof IOException failure ? StateDirectory.describe(failure) : e.getMessage();
-            LOG.error("acme: cannot use {}: {}{}", file, why, setAside(file));
+            LOG.error("acme: cannot use {}: {}{}", file, e.getMessage(), setAside(file));
             return null;
+        }
+    }
+
+    private static byte @Nullable [] contentOf(Path file) throws IOException {
+        try {
+            if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+                throw new IOException("not a regular file");
+            }
+            try (InputStream in = Files.newInputStream(file)) {
+                return in.readNBytes(AcmeJson.MAX_BYTES);
+            }
+        } catch (NoSuchFileException absent) {
+            return null;
+        } catch (IOException e) {
+            throw new IOException("cannot read " + file + ": " + StateDirectory.describe(e), e);
         }
     }
 

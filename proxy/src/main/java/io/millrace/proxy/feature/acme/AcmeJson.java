@@ -18,14 +18,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of the stored files and of the reports to peers. The names of the records' components are part of both formats. A
- * reader ignores members that it does not know; any other change needs a new version.
+ * The JSON of the stored files and of the reports to peers. The names of the records' components are part of both
+ * formats. A reader ignores members that it does not know; any other change needs a new version.
  */
 @NullMarked
 final class AcmeJson {
     static final int VERSION = 1;
 
-    private static final int MAX_BYTES = 4 << 20;
+    static final int MAX_BYTES = 4 << 20;
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))

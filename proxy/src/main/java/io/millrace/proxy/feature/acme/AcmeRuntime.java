@@ -37,7 +37,7 @@ final class AcmeRuntime implements CertificateManager.Host {
     private static final long REPORTS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What the last turn has left. */
-    record View(List<Renewal> renewals, @Nullable String writeProblem) {}
+    record View(List<Renewal> renewals, @Nullable String storeProblem) {}
 
     private final NodeContext node;
     private final StateDirectory stateDirectory;
@@ -97,6 +97,8 @@ final class AcmeRuntime implements CertificateManager.Host {
     /** Takes the settings of a configuration that has become active. */
     synchronized void activate(AcmeConfig next) {
         if (!next.directory().equals(config.directory())) {
+            // The next manager would not know of a name that the same reload removes.
+            manager.table().want(wantedNames(), now());
             manager.close(now());
             manager = newManager(next);
         } else if (!next.equals(config)) {
@@ -116,7 +118,7 @@ final class AcmeRuntime implements CertificateManager.Host {
         }
         try {
             manager.turn(now());
-            view = new View(manager.table().renewals(), manager.table().writeProblem());
+            view = new View(manager.table().renewals(), manager.table().storeProblem());
             if (serving()) {
                 alarms.follow(view, now());
             }
@@ -144,7 +146,7 @@ final class AcmeRuntime implements CertificateManager.Host {
 
     /** Has a name ordered as soon as the CA allows. */
     synchronized void renew(String name) {
-        manager.table().change(name, renewal -> renewal.hurried(nodeName(), now()));
+        manager.renew(name, now());
         turn();
     }
 

@@ -57,7 +57,7 @@ final class AcmeStatusMember extends StatusMember<AcmeStatusMember.AcmeReport> {
         long valid = managed.stream()
                 .filter(each -> each.expires() != null && each.expires().isAfter(now))
                 .count();
-        return new AcmeReport(managed.size(), (int) valid, listed, view.writeProblem());
+        return new AcmeReport(managed.size(), (int) valid, listed, view.storeProblem());
     }
 
     @Override

@@ -30,8 +30,8 @@ import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
 /**
- * The HTTP side of acme4j for one conversation with the CA. It limits the time and size of whole responses, where acme4j
- * limits only the wait for their headers, and keeps the {@code Retry-After} of any error.
+ * The HTTP side of acme4j for one conversation with the CA. It limits the time and size of whole responses, where
+ * acme4j limits only the wait for their headers, and keeps the {@code Retry-After} of any error.
  *
  * <p>Threading: one thread.
  */

@@ -43,7 +43,7 @@ final class CertificateAlarms {
                         "failing",
                         state + "; "
                                 + Objects.requireNonNullElse(renewal.backoff().error(), "an order did not finish"));
-            } else if (renewal.backoff().attempts() == 0 && open.remove(name)) {
+            } else if (issued != null && renewal.backoff().attempts() == 0 && open.remove(name)) {
                 record(Kind.CERTIFICATE_RENEWED, name, "failing", "managed", state);
             }
         }

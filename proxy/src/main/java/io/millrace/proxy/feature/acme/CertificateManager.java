@@ -6,6 +6,7 @@ import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets and renews a node's certificates from one CA, together with its peers. All work happens in {@link #turn}, which never waits
- * for the CA or a peer. One request to the CA runs at a time.
+ * Gets and renews a node's certificates from one CA, together with its peers. All work happens in {@link #turn}, which
+ * never waits for the CA or a peer. One request to the CA runs at a time.
  *
- * <p>Before it orders, a node writes the attempt into the name's {@link Renewal} and gives that a moment to spread. Of two nodes that
- * did so at once, the merge keeps one attempt, and only its author goes on.
+ * <p>Before it orders, a node writes the attempt into the name's {@link Renewal} and gives that a moment to spread. Of
+ * two nodes that did so at once, the merge keeps one attempt, and only its author goes on.
  *
  * <p>Threading: one thread at a time. Time: the wall clock, as an argument.
  */
@@ -40,6 +41,9 @@ final class CertificateManager {
     private static final long SPREAD_MILLIS = 1_000;
     /** A node that cannot store its back-off waits this long, so that a restart loop orders nothing. */
     private static final long UNSTORED_WAIT_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    /** How long a node waits for a certificate that a peer has announced, before it orders its own. */
+    private static final long TRANSFER_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /** The rest of the node. */
     interface Host {
@@ -74,10 +78,14 @@ final class CertificateManager {
     private final CertificateTable table;
     private final RandomGenerator random;
     private final OrderCounters counters;
-    private final long startedMillis;
+
+    /** Since when this node has waited for each certificate that a peer has announced. */
+    private final Map<String, Long> neededSinceMillis = new HashMap<>();
+
     private final AtomicReference<@Nullable Presented> presented = new AtomicReference<>();
 
     private AcmeCa authority;
+    private long unstoredFromMillis;
     private long ableSinceMillis;
     private Set<Challenge> answered = Set.of();
     /** The attempt that this node has written, until its order has ended. */
@@ -102,7 +110,7 @@ final class CertificateManager {
         this.authority = authority;
         this.counters = counters;
         this.random = random;
-        this.startedMillis = nowMillis;
+        this.unstoredFromMillis = nowMillis + UNSTORED_WAIT_MILLIS;
         this.ableSinceMillis = nowMillis;
     }
 
@@ -115,6 +123,15 @@ final class CertificateManager {
         authority = next;
     }
 
+    /**
+     * Has a name ordered as soon as the CA allows. An operator's request is no restart loop, so it needs no stored
+     * back-off.
+     */
+    void renew(String name, long nowMillis) {
+        table.change(name, renewal -> renewal.hurried(host.nodeName(), nowMillis));
+        unstoredFromMillis = nowMillis;
+    }
+
     void turn(long nowMillis) {
         Map<String, PeerReport> all = peers.reports();
         Map<String, PeerReport> sameCa = new TreeMap<>(all);
@@ -122,10 +139,11 @@ final class CertificateManager {
         table.want(host.wantedNames(), nowMillis);
         finishRequest(nowMillis);
         table.merge(sameCa, nowMillis);
+        neededSinceMillis.keySet().retainAll(table.needed().keySet());
+        table.needed().keySet().forEach(name -> neededSinceMillis.putIfAbsent(name, nowMillis));
         table.flush();
-        boolean able = host.serving()
-                && table.owned()
-                && (table.writeProblem() == null || nowMillis - startedMillis >= UNSTORED_WAIT_MILLIS);
+        boolean able =
+                host.serving() && table.owned() && (table.storeProblem() == null || nowMillis >= unstoredFromMillis);
         if (!able) {
             ableSinceMillis = nowMillis;
         }
@@ -134,17 +152,22 @@ final class CertificateManager {
         } else if (request == null
                 && claim != null
                 && (sameCa.isEmpty() || Math.abs(nowMillis - claimedMillis) >= SPREAD_MILLIS)) {
-            order(claim, able);
+            order(claim, able && !awaitsPeer(claim.name(), nowMillis));
         }
         Presented own = presented.get();
         answerChallenges(own, all.values());
         publish(able, own, sameCa.values());
     }
 
+    private boolean awaitsPeer(String name, long nowMillis) {
+        Long sinceMillis = neededSinceMillis.get(name);
+        return sinceMillis != null && nowMillis - sinceMillis < TRANSFER_WAIT_MILLIS;
+    }
+
     private void beginNext(OrderQueue queue, long nowMillis) {
-        Map<String, String> needed = table.needed();
+
         List<Renewal> renewals = table.renewals().stream()
-                .filter(each -> !needed.containsKey(each.name()))
+                .filter(each -> !awaitsPeer(each.name(), nowMillis))
                 .toList();
         Renewal due = queue.next(renewals.stream(), each -> each.dueMillis(nowMillis), nowMillis);
         if (due != null) {
@@ -164,7 +187,7 @@ final class CertificateManager {
     private void order(Renewal claimed, boolean able) {
         String name = claimed.name();
         NameState state = table.get(name);
-        if (!able || !state.renewal().equals(claimed) || table.needed().containsKey(name)) {
+        if (!able || !state.renewal().equals(claimed)) {
             claim = null;
             host.wake();
             return;

@@ -66,7 +66,7 @@ final class CertificateRoutes {
         if (request == null || request.name() == null) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "no name (expected: a name of tls.acme)");
         }
-        String name = request.name().toLowerCase(Locale.ROOT);
+        String name = request.name().toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         AcmeRuntime runtime = node.part(NodeAcme.class).runtime();
         if (runtime == null
                 || runtime.view().renewals().stream()

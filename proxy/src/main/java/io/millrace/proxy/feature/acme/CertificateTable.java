@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the account key and of each name's state for one CA. A change goes to the listeners at once, and to the
- * files with the next {@link #flush}. Copies merge in any order: the better certificate wins, and then the later revision.
+ * This node's copy of the account key and of each name's state for one CA. A change goes to the listeners at once, and
+ * to the files with the next {@link #flush}. Copies merge in any order: the better certificate wins, and then the later
+ * revision.
  *
  * <p>Threading: that of the {@link CertificateManager}.
  */
@@ -36,52 +37,100 @@ final class CertificateTable {
     private final BiConsumer<String, @Nullable KeyedChain> listeners;
     private final Map<String, NameState> states = new LinkedHashMap<>();
     private final Set<String> unsaved = new LinkedHashSet<>();
+
+    /** The names whose files have yet to be read. Nothing overwrites those files. */
+    private final Set<String> unread = new LinkedHashSet<>();
     /** By name, the fingerprint of a better certificate that a peer has. */
     private final Map<String, String> needed = new HashMap<>();
     /** By name, the fingerprint of a peer's certificate that cannot be used. */
     private final Map<String, String> rejected = new HashMap<>();
 
     private AccountKey account;
-    private boolean accountUnsaved;
+    private boolean accountUnread = true;
+    private boolean accountUnsaved = true;
     private boolean owned;
+    private @Nullable String readProblem;
     private @Nullable String writeProblem;
 
     /** @param listeners gets each name's certificate, and null once the name is not wanted */
     CertificateTable(AcmeFiles files, BiConsumer<String, @Nullable KeyedChain> listeners, long nowMillis) {
         this.files = files;
         this.listeners = listeners;
-        AccountKey stored = files.account();
-        this.account = stored == null ? AccountKey.generate(nowMillis) : stored;
-        this.accountUnsaved = stored == null;
+        this.account = AccountKey.generate(nowMillis);
         this.owned = files.owned();
     }
 
-    /** Loads the names that are new, and forgets the others. */
+    /**
+     * Loads the names that are new, and forgets the others. A file that cannot be read is tried again with the next
+     * call.
+     */
     void want(Set<String> names, long nowMillis) {
         if (!names.equals(states.keySet())) {
             states.keySet().stream()
                     .filter(name -> !names.contains(name))
                     .forEach(name -> listeners.accept(name, null));
-            Stream.of(states.keySet(), unsaved, rejected.keySet()).forEach(keys -> keys.retainAll(names));
-            names.stream().filter(name -> !states.containsKey(name)).forEach(this::load);
+            Stream.of(states.keySet(), unread, unsaved, rejected.keySet()).forEach(keys -> keys.retainAll(names));
+            for (String name : names) {
+                if (states.putIfAbsent(name, NameState.without(name)) == null) {
+                    unread.add(name);
+                }
+            }
             if (owned) {
                 files.prune(names, nowMillis);
             }
         }
         if (!owned && files.owned()) {
             // The predecessor in an upgrade may have stored more since this process started.
-            mergeAccount(Objects.requireNonNullElse(files.account(), account));
-            names.stream().map(files::state).filter(Objects::nonNull).forEach(stored -> merge(stored, nowMillis));
+            accountUnread = true;
+            unread.addAll(names);
         }
         owned = files.owned();
+        String problem = readFiles(nowMillis);
+        logIfNew(problem, readProblem);
+        readProblem = problem;
     }
 
-    private void load(String name) {
-        NameState state = Objects.requireNonNullElse(files.state(name), NameState.without(name));
-        states.put(name, state);
-        KeyedChain served = state.certificate() == null ? files.ofOtherCa(name) : state.certificate();
-        if (served != null) {
-            listeners.accept(name, served);
+    /** Returns why a file cannot be read; null if all can. */
+    private @Nullable String readFiles(long nowMillis) {
+        String problem = null;
+        try {
+            if (accountUnread) {
+                loadAccount();
+            }
+        } catch (IOException e) {
+            problem = e.getMessage();
+        }
+        for (String name : List.copyOf(unread)) {
+            try {
+                load(name, nowMillis);
+            } catch (IOException e) {
+                problem = problem == null ? e.getMessage() : problem;
+            }
+        }
+        return problem;
+    }
+
+    private void loadAccount() throws IOException {
+        AccountKey stored = files.account();
+        if (stored != null && (accountUnsaved || stored.precedes(account))) {
+            account = stored;
+        }
+        accountUnsaved = !account.equals(stored);
+        accountUnread = false;
+    }
+
+    private void load(String name, long nowMillis) throws IOException {
+        NameState stored = files.state(name);
+        unread.remove(name);
+        if (stored != null) {
+            merge(stored, nowMillis);
+            if (stored.renewal().equals(get(name).renewal())) {
+                unsaved.remove(name);
+            }
+        }
+        KeyedChain interim = get(name).certificate() == null ? files.ofOtherCa(name) : null;
+        if (interim != null) {
+            listeners.accept(name, interim);
         }
     }
 
@@ -210,27 +259,33 @@ final class CertificateTable {
             return;
         }
         try {
-            if (accountUnsaved) {
+            if (accountUnsaved && !accountUnread) {
                 files.save(account);
                 accountUnsaved = false;
             }
             for (String name : List.copyOf(unsaved)) {
-                files.save(get(name));
-                unsaved.remove(name);
+                if (!unread.contains(name)) {
+                    files.save(get(name));
+                    unsaved.remove(name);
+                }
             }
             writeProblem = null;
         } catch (IOException e) {
             String problem = "cannot write to " + files.directory() + ": " + StateDirectory.describe(e);
-            if (!problem.equals(writeProblem)) {
-                LOG.error("acme: {}", problem);
-            }
+            logIfNew(problem, writeProblem);
             writeProblem = problem;
+        }
+    }
+
+    private static void logIfNew(@Nullable String problem, @Nullable String before) {
+        if (problem != null && !problem.equals(before)) {
+            LOG.error("acme: {}", problem);
         }
     }
 
     /** Why the files are out of date; null if they are not. */
     @Nullable
-    String writeProblem() {
-        return writeProblem;
+    String storeProblem() {
+        return readProblem == null ? writeProblem : readProblem;
     }
 }

@@ -21,7 +21,10 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Finds out whether the CA's query for a DNS-01 challenge ends at this node's DNS server. It blocks for its own queries. */
+/**
+ * Finds out whether the CA's query for a DNS-01 challenge ends at this node's DNS server. It blocks for its own
+ * queries.
+ */
 @NullMarked
 final class DnsDelegation {
     private static final Logger LOG = LoggerFactory.getLogger(DnsDelegation.class);
@@ -30,8 +33,8 @@ final class DnsDelegation {
     private DnsDelegation() {}
 
     /**
-     * The name of the TXT record to publish for a certificate's name; null if DNS-01 does not apply. A wildcard has no other
-     * challenge, so it gets the documented target even if no resolver shows its CNAME, as with split DNS.
+     * The name of the TXT record to publish for a certificate's name; null if DNS-01 does not apply. A wildcard has no
+     * other challenge, so it gets the documented target even if no resolver shows its CNAME, as with split DNS.
      */
     static @Nullable String textOwner(String name, @Nullable ActiveGtm gtm, NamePolicy resolvers) {
         if (gtm == null) {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Answers HTTP-01 challenges (RFC 8555, section 8.3). Other tokens go to the routes, where a backend may have its own. Threading: any. */
+/**
+ * Answers HTTP-01 challenges (RFC 8555, section 8.3). Other tokens go to the routes, where a backend may have its own.
+ * Threading: any.
+ */
 @NullMarked
 final class HttpChallenges implements RequestFilter {
     private static final String PREFIX = "/.well-known/acme-challenge/";

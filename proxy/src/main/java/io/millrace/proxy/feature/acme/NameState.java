@@ -6,7 +6,10 @@ import java.security.cert.CertificateException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one name with its certificate, both encoded and parsed. The two are null if the renewal has no certificate. */
+/**
+ * The state of one name with its certificate, both encoded and parsed. The two are null if the renewal has no
+ * certificate.
+ */
 @NullMarked
 record NameState(
         Renewal renewal,

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts to order a certificate since the last success. An attempt counts as refused from its start, so a process that
- * dies during an order has already stored its wait. Times are on the wall clock.
+ * The attempts to order a certificate since the last success. An attempt counts as refused from its start, so a process
+ * that dies during an order has already stored its wait. Times are on the wall clock.
  *
  * @param open whether the last attempt has not reported its outcome
  * @param refusals the attempts that the CA may count against its rate limits
@@ -40,7 +40,9 @@ record OrderBackoff(
         return open ? attempts - 1 : attempts;
     }
 
-    /** When the next attempt may start. A time further away than any wait was set by a wrong clock, and does not count. */
+    /**
+     * When the next attempt may start. A time further away than any wait was set by a wrong clock, and does not count.
+     */
     long dueMillis(long nowMillis) {
         return Math.max(
                 nextMillis - nowMillis > 2 * MAX_WAIT_MILLIS ? 0 : nextMillis,

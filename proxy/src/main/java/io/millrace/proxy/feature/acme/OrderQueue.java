@@ -12,8 +12,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which node acts for a name. Every node ranks the nodes that want the name by the same hash, and each attempt moves the
- * first one to the end. A node of a lower rank steps in only if those before it have let their time pass. Pure.
+ * Decides which node acts for a name. Every node ranks the nodes that want the name by the same hash, and each attempt
+ * moves the first one to the end. A node of a lower rank steps in only if those before it have let their time pass.
+ * Pure.
  */
 @NullMarked
 final class OrderQueue {
@@ -39,7 +40,9 @@ final class OrderQueue {
         });
     }
 
-    /** Of the names whose time has come and whose turn is this node's, the one that has waited longest; null for none. */
+    /**
+     * Of the names whose time has come and whose turn is this node's, the one that has waited longest; null for none.
+     */
     @Nullable
     Renewal next(Stream<Renewal> renewals, ToLongFunction<Renewal> dueMillis, long nowMillis) {
         return renewals.filter(each -> dueMillis.applyAsLong(each) <= nowMillis)

@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a node tells its peers about ACME. Each report replaces the one before, so nothing needs an acknowledgement of its
- * own. It holds private keys, and must be sent over mTLS only.
+ * All that a node tells its peers about ACME. Each report replaces the one before, so nothing needs an acknowledgement
+ * of its own. It holds private keys, and must be sent over mTLS only.
  *
  * @param directory nodes share accounts and certificates only if they use the same CA
  * @param able whether the node may order

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one name, without secrets: its certificate, when to renew it, and how that goes. It is stored, and replicated as a
- * whole. All methods are pure; times are on the wall clock.
+ * The state of one name, without secrets: its certificate, when to renew it, and how that goes. It is stored, and
+ * replicated as a whole. All methods are pure; times are on the wall clock.
  *
  * @param revision grows with each change while the certificate stays the same
  * @param author the node that made the last change

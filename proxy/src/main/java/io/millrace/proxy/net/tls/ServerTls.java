@@ -16,9 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -36,8 +34,7 @@ public final class ServerTls {
     private final Plan plan;
     private volatile ServerMaterial material;
     private volatile ListenerTickets tickets;
-    /** The certificates of {@code tls.acme}, by their one name. */
-    private final Map<String, ServerContext> managed = new ConcurrentHashMap<>();
+    private final ManagedContexts managed;
 
     private volatile ManagedCertificates challenges;
 
@@ -56,6 +53,7 @@ public final class ServerTls {
         this.plan = plan;
         this.material = material;
         this.tickets = tickets;
+        this.managed = new ManagedContexts(plan.config().acme().names());
     }
 
     /**
@@ -109,7 +107,7 @@ public final class ServerTls {
 
     private void spreadTickets() {
         material.contexts().forEach(this::giveTicketKeys);
-        managed.values().forEach(this::giveTicketKeys);
+        managed.all().values().forEach(this::giveTicketKeys);
     }
 
     private void giveTicketKeys(ServerContext context) {
@@ -131,7 +129,7 @@ public final class ServerTls {
     /** Serves a certificate for one of its {@code tls.acme} names; null removes it. */
     synchronized void manage(String name, KeyedChain certificateOrNull) throws SSLException {
         if (certificateOrNull == null || !needsManaged(name)) {
-            managed.remove(name);
+            managed.put(name, null);
             return;
         }
         ServerContext context = certificateOrNull.newContext(name, plan, material.trustOrNull());
@@ -211,37 +209,13 @@ public final class ServerTls {
     }
 
     private ServerContext choiceOrNull(ServerMaterial current, String serverNameOrNull, Set<EcCurve> ecdsa) {
-        ServerContext named = serverNameOrNull == null ? null : namedOrNull(current, serverNameOrNull, ecdsa);
+        ServerContext named = serverNameOrNull == null ? null : managed.named(serverNameOrNull, ecdsa, current);
         if (named != null) {
             return named;
         }
         boolean refused = serverNameOrNull != null && plan.config().unknownNames() == UnknownNames.REFUSE;
         ServerContext first = refused ? null : current.choice().first(ecdsa);
-        // A name that still waits for its certificate gets none of another name.
-        return first != null
-                        || refused
-                        || serverNameOrNull != null
-                                && plan.config().acme().names().contains(serverNameOrNull)
-                ? first
-                : plan.config().acme().names().stream()
-                        .map(managed::get)
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(null);
-    }
-
-    /** An exact name wins over a wildcard, and else a managed certificate over a file, if the client supports its key. */
-    private ServerContext namedOrNull(ServerMaterial current, String name, Set<EcCurve> ecdsa) {
-        ServerContext ofFile = current.choice().namedOrNull(name, ecdsa);
-        if (managed.isEmpty()) {
-            return ofFile;
-        }
-        ServerContext own = managed.get(name);
-        int dot = name.indexOf('.');
-        if (own == null && dot > 0 && !current.choice().has(name)) {
-            own = managed.get("*" + name.substring(dot));
-        }
-        return own != null && (ofFile == null || ecdsa.contains(own.identity().curveOrNull())) ? own : ofFile;
+        return first != null || refused ? first : managed.fallback(serverNameOrNull);
     }
 
     /**
@@ -320,14 +294,14 @@ public final class ServerTls {
         next.contexts().forEach(this::giveTicketKeys);
         material = next;
         if (otherClients) {
-            Map.copyOf(managed).forEach((name, old) -> {
+            managed.all().forEach((name, old) -> {
                 try {
                     manage(
                             name,
                             new KeyedChain(
                                     old.identity().chain(), old.identity().key()));
                 } catch (SSLException e) {
-                    managed.remove(name);
+                    managed.put(name, null);
                     loading.refuse(
                             plan.config().clientAuth().ca(),
                             "cannot use the certificate for " + name + ": " + e.getMessage());

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -262,17 +263,71 @@ class CertificateManagerTest {
 
     @Test
     void aNodeThatCannotWriteOrdersOnlyAfterAnHourAndStoresWhenItCan() throws IOException {
-        Path obstacle = Files.writeString(directory.resolve("one"), "");
+        Path obstacle = obstructWrites();
         SimulatedCluster.SimulatedNode node = cluster.start("one");
         cluster.after(Duration.ofMinutes(59));
         assertThat(cluster.orders).isEmpty();
-        assertThat(node.manager.table().writeProblem()).startsWith("cannot write to " + obstacle);
+        assertThat(node.manager.table().storeProblem()).startsWith("cannot write to " + directory);
         cluster.after(Duration.ofMinutes(1));
         assertThat(node.served).hasSize(1);
         Files.delete(obstacle);
         cluster.after(NOW);
-        assertThat(node.manager.table().writeProblem()).isNull();
+        assertThat(node.manager.table().storeProblem()).isNull();
         assertThat(files()).hasSize(2);
+    }
+
+    /** Puts a directory that is not empty where node one writes its account key. Deleting the result ends that. */
+    private Path obstructWrites() throws IOException {
+        Path ca = new AcmeFiles(directory.resolve("one"), SimulatedCluster.CA, () -> true).directory();
+        return Files.createDirectories(ca.resolve("account.json.tmp/obstacle"));
+    }
+
+    @Test
+    void anOperatorCanOrderOnANodeThatCannotWrite() throws IOException {
+        obstructWrites();
+        SimulatedCluster.SimulatedNode node = cluster.start("one");
+        cluster.after(NOW);
+        assertThat(cluster.orders).isEmpty();
+        node.manager.renew("a.test", cluster.nowMillis);
+        cluster.after(NOW);
+        assertThat(node.served).hasSize(1);
+    }
+
+    @Test
+    void filesThatCannotBeReadStayInPlaceAndAreUsedOnceTheyCan() throws IOException {
+        SimulatedCluster.SimulatedNode first = cluster.start("one");
+        cluster.after(NOW);
+        List<Path> stored = files();
+        for (Path file : stored) {
+            Files.move(file, directory.resolve(file.getFileName()));
+            Files.createSymbolicLink(file, file);
+        }
+        SimulatedCluster.SimulatedNode second = cluster.start("one");
+        cluster.after(NOW);
+        assertThat(second.manager.table().storeProblem()).startsWith("cannot read " + directory);
+        assertThat(stored).hasSize(2).allMatch(Files::isSymbolicLink);
+        for (Path file : stored) {
+            Files.move(directory.resolve(file.getFileName()), file, StandardCopyOption.REPLACE_EXISTING);
+        }
+        cluster.after(NOW);
+        assertThat(second.manager.table().storeProblem()).isNull();
+        assertThat(second.manager.table().account())
+                .isEqualTo(first.manager.table().account());
+        assertThat(second.served).hasSize(1).isEqualTo(first.served);
+        assertThat(cluster.orders).hasSize(1);
+    }
+
+    @Test
+    void aNodeOrdersItselfIfAPeerNeverSendsTheCertificateThatItAnnounced() {
+        SimulatedCluster.SimulatedNode stuck = cluster.start("one");
+        cluster.after(NOW);
+        stuck.stalled = true;
+        SimulatedCluster.SimulatedNode joiner = cluster.start("two");
+        cluster.after(NOW);
+        cluster.after(Duration.ofMinutes(9));
+        assertThat(cluster.orders).hasSize(1);
+        cluster.after(Duration.ofMinutes(1));
+        assertThat(joiner.served).hasSize(1);
     }
 
     @Test

@@ -28,7 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes with real managers, files and encoded reports, around a CA that is a fake, on a clock that is moved by hand. */
+/**
+ * Nodes with real managers, files and encoded reports, around a CA that is a fake, on a clock that is moved by hand.
+ */
 final class SimulatedCluster {
     static final URI CA = URI.create("https://ca.test/directory");
 
@@ -71,7 +73,7 @@ final class SimulatedCluster {
         for (long end = nowMillis + time.toMillis(); nowMillis < end; nowMillis += TURN_MILLIS) {
             List<SimulatedNode> order = new ArrayList<>(nodes.values());
             Collections.shuffle(order, random);
-            order.forEach(SimulatedNode::turn);
+            order.stream().filter(node -> !node.stalled).forEach(SimulatedNode::turn);
             // Reports arrive with the next turn, so nodes can act at the same time.
             order.forEach(node -> node.delivered = node.published);
         }
@@ -104,6 +106,9 @@ final class SimulatedCluster {
         int side;
 
         boolean owned = true;
+
+        /** Whether it does nothing, while its last report stays. */
+        boolean stalled;
 
         private final String name;
         private @Nullable PeerReport published;

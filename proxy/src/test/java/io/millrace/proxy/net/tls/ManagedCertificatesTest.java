@@ -11,9 +11,11 @@ import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,30 @@ class ManagedCertificatesTest {
         assertThat(shown(tls, "other.w.test")).isEqualTo(wildcard);
         assertThat(shown(tls, "file.w.test")).isEqualTo(file.getCertificate());
         assertThat(shown(tls, null)).isEqualTo(file.getCertificate());
+    }
+
+    @Test
+    void aWildcardThatStillWaitsGetsNoCertificateOfAnotherName() throws Exception {
+        ServerTls tls = listener(listed("a.test", "*.w.test"), null);
+        X509Certificate other = issue("a.test");
+        assertThat(tls.newEngineOrNull(ByteBufAllocator.DEFAULT, "x.w.test", EcCurve.ALL))
+                .isNull();
+        assertThat(shown(tls, "unknown.test")).isEqualTo(other);
+    }
+
+    @Test
+    void aFileWinsOverAnExpiredManagedCertificate() throws Exception {
+        X509Bundle file = Certificates.ecdsa("a.test");
+        ServerTls tls = listener(listed("a.test"), null, home.write("file", file));
+        X509Bundle expired = Certificates.serverBuilder(CertificateBuilder.Algorithm.ecp256, "a.test")
+                .notBefore(Instant.parse("2020-01-01T00:00:00Z"))
+                .notAfter(Instant.parse("2020-04-01T00:00:00Z"))
+                .buildIssuedBy(Certificates.authority());
+        managed.put(
+                "a.test",
+                new KeyedChain(
+                        List.of(expired.getCertificate()), expired.getKeyPair().getPrivate()));
+        assertThat(shown(tls, "a.test")).isEqualTo(file.getCertificate());
     }
 
     @Test
