@@ -90,6 +90,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot get {{ $value }} certificates; see millrace ctl certificates"
+      - alert: MillraceDiscoveryStale
+        expr: millrace_discovery_stale > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The discovered endpoints of pool {{ $labels.pool }} may be out of date; see millrace ctl status"
       - alert: MillraceReloadRefused
         expr: increase(millrace_reload_total{result!="ok"}[10m]) > 0
         labels: { severity: warning }

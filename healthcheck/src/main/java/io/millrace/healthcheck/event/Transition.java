@@ -98,7 +98,10 @@ public record Transition(
         RELOAD_ROLLED_BACK(false),
         /** A certificate cannot be obtained, or its renewal is overdue. */
         CERTIFICATE_FAILING(true),
-        CERTIFICATE_RENEWED(false);
+        CERTIFICATE_RENEWED(false),
+        /** The discovered endpoints of a pool may be out of date. */
+        DISCOVERY_STALE(true),
+        DISCOVERY_BACK(false);
 
         private final boolean trouble;
 
@@ -152,7 +155,9 @@ public record Transition(
                         RELOAD_REVERT_FAILED,
                         RELOAD_ROLLED_BACK,
                         CERTIFICATE_FAILING,
-                        CERTIFICATE_RENEWED -> true;
+                        CERTIFICATE_RENEWED,
+                        DISCOVERY_STALE,
+                        DISCOVERY_BACK -> true;
             };
         }
     }

@@ -12,6 +12,7 @@ import io.millrace.healthcheck.schedule.Check;
  * @param tier failover priority, 0 first
  * @param weight 0..256; 0 for no new traffic
  * @param check null for an endpoint that nobody probes and that counts as UP
+ * @param reportedDown whether such an endpoint counts as DOWN instead, because its registry reports it so
  */
 public record MemberPlan(
         String name,
@@ -21,7 +22,21 @@ public record MemberPlan(
         AdminState admin,
         Check check,
         PassOver passOver,
-        Traffic traffic) {
+        Traffic traffic,
+        boolean reportedDown) {
+
+    /** A member that no registry reports as down. */
+    public MemberPlan(
+            String name,
+            String zone,
+            int tier,
+            int weight,
+            AdminState admin,
+            Check check,
+            PassOver passOver,
+            Traffic traffic) {
+        this(name, zone, tier, weight, admin, check, passOver, traffic, false);
+    }
 
     /** Whether the operator wants it to get new traffic. */
     boolean open() {
@@ -30,11 +45,11 @@ public record MemberPlan(
 
     /** The same member with another check. */
     public MemberPlan withCheck(Check other) {
-        return new MemberPlan(name, zone, tier, weight, admin, other, passOver, traffic);
+        return new MemberPlan(name, zone, tier, weight, admin, other, passOver, traffic, reportedDown);
     }
 
     /** The same member as an operator wants it. */
     MemberPlan with(AdminState otherAdmin, int otherWeight) {
-        return new MemberPlan(name, zone, tier, otherWeight, otherAdmin, check, passOver, traffic);
+        return new MemberPlan(name, zone, tier, otherWeight, otherAdmin, check, passOver, traffic, reportedDown);
     }
 }

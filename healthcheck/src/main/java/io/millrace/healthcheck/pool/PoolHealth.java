@@ -155,7 +155,10 @@ public final class PoolHealth {
     }
 
     private static Health initialHealth(MemberPlan member) {
-        return member.check() == null ? Health.UP : Health.UNKNOWN;
+        if (member.check() != null) {
+            return Health.UNKNOWN;
+        }
+        return member.reportedDown() ? Health.DOWN : Health.UP;
     }
 
     /* A member that counted as UP only because nothing checked it must pass its new check first. */
@@ -175,7 +178,12 @@ public final class PoolHealth {
             events.admin(member, before, why, nowNanos);
         }
         if (next.check() == null) {
-            inherit(member, Health.UP, "no longer probed", nowNanos);
+            boolean byRegistry = before.reportedDown() || next.reportedDown();
+            inherit(
+                    member,
+                    initialHealth(next),
+                    byRegistry ? "reported by the registry" : "no longer probed",
+                    nowNanos);
         } else if (next.admin() == AdminState.MAINTENANCE) {
             member.health(Health.UNKNOWN, nowNanos);
         }
@@ -460,7 +468,7 @@ public final class PoolHealth {
         List<Supply> supplies = new ArrayList<>(tiers.size());
         Warmth warmth = Warmth.WARM;
         for (List<Member> tier : tiers) {
-            Supply.Tally tally = new Supply.Tally();
+            Supply.Tally tally = newTally(tier);
             for (Member member : tier) {
                 warmth = warmth.and(combine(member, tally, nowNanos));
             }
@@ -499,10 +507,19 @@ public final class PoolHealth {
         return routing;
     }
 
+    /** A tier without members forgets its failover, so one that discovery has emptied counts a closed member. */
+    private Supply.Tally newTally(List<Member> tier) {
+        Supply.Tally tally = new Supply.Tally();
+        if (tier.isEmpty() && plan.discovered()) {
+            tally.add(Availability.CLOSED, Health.DOWN, 0, SlowStart.FULL_PERCENT);
+        }
+        return tally;
+    }
+
     private List<Supply> suppliesWithoutDrill() {
         List<Supply> supplies = new ArrayList<>(tiers.size());
         for (List<Member> tier : tiers) {
-            Supply.Tally tally = new Supply.Tally();
+            Supply.Tally tally = newTally(tier);
             tier.forEach(member -> tally.add(
                     member.tierAvailabilityWithoutDrill(),
                     member.health(),

@@ -13,6 +13,8 @@ import java.util.List;
  * @param ejection null for none
  * @param members in an order that {@link Routing} refers to by index; names are unique
  * @param firstCheck how members are treated until their health check has a result
+ * @param discovered whether members come and go by themselves. A tier that loses all of them has then failed, and fails
+ *     back like any other
  */
 public record PoolPlan(
         String name,
@@ -21,9 +23,22 @@ public record PoolPlan(
         Duration slowStart,
         OutlierPolicy ejection,
         List<MemberPlan> members,
-        FirstCheck firstCheck) {
+        FirstCheck firstCheck,
+        boolean discovered) {
     public PoolPlan {
         members = List.copyOf(members);
+    }
+
+    /** A pool whose members an operator lists. */
+    public PoolPlan(
+            String name,
+            String localZone,
+            TierPolicy tiers,
+            Duration slowStart,
+            OutlierPolicy ejection,
+            List<MemberPlan> members,
+            FirstCheck firstCheck) {
+        this(name, localZone, tiers, slowStart, ejection, members, firstCheck, false);
     }
 
     /** A pool whose traffic does not wait for first checks. */
@@ -39,6 +54,6 @@ public record PoolPlan(
 
     /** This pool with the same members in other states. */
     public PoolPlan with(List<MemberPlan> others) {
-        return new PoolPlan(name, localZone, tiers, slowStart, ejection, others, firstCheck);
+        return new PoolPlan(name, localZone, tiers, slowStart, ejection, others, firstCheck, discovered);
     }
 }

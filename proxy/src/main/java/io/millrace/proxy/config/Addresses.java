@@ -73,7 +73,7 @@ public final class Addresses {
     }
 
     /** A DNS server, whose port is 53 unless one is given. */
-    static ScalarType<InetSocketAddress> nameServer() {
+    public static ScalarType<InetSocketAddress> nameServer() {
         String expected = "an IP address, with a port if it is not 53, such as 10.0.0.1, \"[2001:db8::1]:5353\"";
         return type(expected, MAX_LENGTH, "[^/@ ]+", text -> server().parse().value(withDnsPort(text)));
     }

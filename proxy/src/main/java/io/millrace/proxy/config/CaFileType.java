@@ -15,7 +15,8 @@ public final class CaFileType {
 
     private CaFileType() {}
 
-    private static List<Certificate> certificates(String text) {
+    /** Throws {@link IllegalArgumentException} if there is none. */
+    public static List<Certificate> certificates(String text) {
         String problem = "no certificate (expected: CA certificates in PEM form)";
         try {
             List<Certificate> found = List.copyOf(CertificateFactory.getInstance("X.509")

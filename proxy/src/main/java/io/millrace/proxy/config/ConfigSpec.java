@@ -24,7 +24,7 @@ public final class ConfigSpec {
     static final int MAX_TABLES = 500;
 
     static final int MAX_ROUTES = 10_000;
-    static final int MAX_ENDPOINTS = 20_000;
+    public static final int MAX_ENDPOINTS = 20_000;
     static final int MAX_CONNECTIONS = 10_000_000;
 
     private static final List<FeatureSpec> FEATURES = Extensions.of(FeatureSpec.class);
@@ -84,7 +84,7 @@ public final class ConfigSpec {
 
     private ConfigSpec() {}
 
-    private static Map<String, Object> required(Key<?> key) {
+    static Map<String, Object> required(Key<?> key) {
         return Map.of("required", List.of(key.name()));
     }
 

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
  * @param state the stronger of its own and its zone's
  * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port}; else null
  * @param localhost whether {@code ::1} is tried when the address refuses; see {@link Localhost}
+ * @param reportedDown whether the registry that it was discovered in reports it as failing
  */
 public record EndpointConfig(
         InetSocketAddress address,
@@ -22,7 +23,8 @@ public record EndpointConfig(
         int weight,
         AdminState state,
         HealthCheckConfig healthCheck,
-        boolean localhost) {
+        boolean localhost,
+        boolean reportedDown) {
 
     /** Takes from the address whether it was written as {@code localhost}, which its {@code equals} ignores. */
     public EndpointConfig(
@@ -32,7 +34,7 @@ public record EndpointConfig(
             int weight,
             AdminState state,
             HealthCheckConfig healthCheck) {
-        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address));
+        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address), false);
     }
 
     /** The host name as TLS needs it, without a final dot; null for an address. */
@@ -47,6 +49,13 @@ public record EndpointConfig(
     /** This endpoint at one of the addresses of its host name. */
     public EndpointConfig at(InetAddress known) {
         return new EndpointConfig(
-                new InetSocketAddress(known, address.getPort()), hostName, resolve, weight, state, healthCheck);
+                new InetSocketAddress(known, address.getPort()),
+                hostName,
+                resolve,
+                weight,
+                state,
+                healthCheck,
+                false,
+                reportedDown);
     }
 }

@@ -32,6 +32,11 @@ public interface FeatureSpec extends Extension {
         return null;
     }
 
+    /** The key of a pool with which it finds endpoints at run time and need not list any, if the feature has one. */
+    default @Nullable Key<?> discoveryKey() {
+        return null;
+    }
+
     /** The addresses that it binds on TCP and UDP, which no listener may use. */
     default List<Located<InetSocketAddress>> binds(Values root) {
         return List.of();

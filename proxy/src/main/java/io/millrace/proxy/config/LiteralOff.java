@@ -11,16 +11,19 @@ final class LiteralOff {
 
     private static final Set<String> KEYS = Set.of(
             "alpn",
+            "consul",
             "cookie",
             "copy-headers",
             "domain",
             "host",
             "index",
             "interface",
+            "kubernetes",
             "realm",
             "remove",
             "search",
             "server-name",
+            "srv",
             "to",
             "zone");
 

@@ -65,14 +65,19 @@ final class PoolChecks {
             reading.refuse(
                     pool.value().located(PoolSpec.POOL_ENDPOINTS).spot(),
                     "endpoints beside zones (expected: one of them; move these endpoints into a zone)");
-        } else if (!zones && !endpoints) {
-            refuse(pool, "missing key \"zones\"", "zones, or endpoints for a pool with one zone");
+        } else if (!PoolSpec.discovers(pool.value())) {
+            if (!zones && !endpoints) {
+                refuse(pool, "missing key \"zones\"", "zones, endpoints for a pool with one zone, or discovery");
+            }
+            CrossChecks.present(pool.value().items(PoolSpec.ZONES)).stream()
+                    .filter(zone -> !zone.value().says(PoolSpec.ENDPOINTS))
+                    .forEach(zone -> reading.refuse(zone.spot(), Section.missing(PoolSpec.ENDPOINTS)));
         }
     }
 
     private void checkRoles(Located<Values> pool, List<Located<Values>> zones) {
         boolean allBackup = zones.stream().allMatch(zone -> zone.value().of(PoolSpec.ROLE) == Role.BACKUP);
-        if (!zones.isEmpty() && allBackup) {
+        if (!zones.isEmpty() && allBackup && !PoolSpec.discovers(pool.value())) {
             refuse(pool, "every zone is a backup", "at least one zone with role primary");
         }
     }
@@ -100,7 +105,7 @@ final class PoolChecks {
         boolean noTraffic = endpoints.stream()
                 .map(endpoint -> endpoint.value().of(PoolSpec.WEIGHT))
                 .allMatch(weight -> weight != null && weight == 0);
-        if (!endpoints.isEmpty() && noTraffic) {
+        if (!endpoints.isEmpty() && noTraffic && !PoolSpec.discovers(pool.value())) {
             refuse(pool, "every weight is 0", "at least one endpoint with a weight above 0");
         }
     }

@@ -16,6 +16,7 @@ import java.util.List;
  * @param tiers how traffic is shared between the tiers of zones
  * @param slowStart how long a returning endpoint takes to its full weight; zero for at once
  * @param zones in the order of the file, at least one; endpoints are unique over all of them
+ * @param discovered whether a feature adds endpoints at run time
  */
 public record PoolConfig(
         String name,
@@ -31,7 +32,8 @@ public record PoolConfig(
         OutlierPolicy ejection,
         TierPolicy tiers,
         Duration slowStart,
-        List<ZoneConfig> zones) {
+        List<ZoneConfig> zones,
+        boolean discovered) {
     public PoolConfig {
         zones = List.copyOf(zones);
     }
@@ -52,6 +54,7 @@ public record PoolConfig(
                 ejection,
                 tiers,
                 slowStart,
-                others);
+                others,
+                discovered);
     }
 }

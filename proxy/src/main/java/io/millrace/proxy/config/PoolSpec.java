@@ -3,17 +3,23 @@ package io.millrace.proxy.config;
 import io.millrace.healthcheck.AdminState;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** The keys of a pool. */
 public final class PoolSpec {
     private static final String MIN_WAIT = "1ms";
     private static final String MAX_WAIT = "24h";
-    private static final int MAX_ZONES = 64;
-    private static final int MAX_TIER = 15;
-    private static final String DEFAULT_ZONE = "default";
+    public static final int MAX_ZONES = 64;
+    public static final int MAX_TIER = 15;
+    public static final String DEFAULT_ZONE = "default";
+    private static final List<Key<?>> DISCOVERY = Extensions.of(FeatureSpec.class).stream()
+            .<Key<?>>map(FeatureSpec::discoveryKey)
+            .filter(Objects::nonNull)
+            .toList();
 
     static final Key<Duration> CONNECT =
             Key.withDefault("connect", Scalars.duration(MIN_WAIT, MAX_WAIT), "2s", "Timeout for one connect attempt");
@@ -76,20 +82,21 @@ public final class PoolSpec {
 
     public static final Key<String> ZONE_NAME =
             Key.required("name", Scalars.name("a zone"), "Zone name, unique in its pool");
-    static final Key<Role> ROLE = Key.withDefault(
+    public static final Key<Role> ROLE = Key.withDefault(
             "role",
             Scalars.oneOf(Role.class),
             "primary",
             "A backup zone takes a growing share of traffic as the primary zones lose capacity; see"
                     + " failover.overprovisioning");
-    static final Key<Integer> TIER = Key.optional(
+    public static final Key<Integer> TIER = Key.optional(
             "tier",
             Scalars.whole(0, MAX_TIER),
             "0 for primary, 1 for backup",
             "Failover priority among the backup zones, lower first");
-    public static final Key<List<Located<Values>>> ENDPOINTS = Key.required(
+    public static final Key<List<Located<Values>>> ENDPOINTS = Key.optional(
             "endpoints",
             ListType.of("endpoints", ENDPOINT, 1, ConfigSpec.MAX_ENDPOINTS),
+            "**required** without `discovery`",
             "Backend servers, each an address or a mapping of these keys");
     private static final Section ZONE = new Section(Section.join(
                     List.of(ZONE_NAME, ROLE, TIER, STATE),
@@ -136,7 +143,7 @@ public final class PoolSpec {
             "zones",
             ListType.of("zones", ZONE, 1, MAX_ZONES),
             "none",
-            "Failure domains with their endpoints; required unless the pool has endpoints");
+            "Failure domains with their endpoints; required unless the pool has endpoints or discovery");
     static final Key<List<Located<Values>>> POOL_ENDPOINTS = Key.optional(
             ENDPOINTS.name(),
             ENDPOINTS.type(),
@@ -167,16 +174,29 @@ public final class PoolSpec {
                                     TransparentSpec.TRANSPARENT),
                             FeatureSpec.Place.POOL,
                             List.of(ZONES, POOL_ENDPOINTS)),
-                    Map.of(
-                            "oneOf",
-                            List.of(
-                                    Map.of("required", List.of(ZONES.name())),
-                                    Map.of("required", List.of(POOL_ENDPOINTS.name())))))
+                    schemaRules())
             .withDefaults(
                     DependentDefault.when(pool -> pool.says(HashSpec.HASH), BALANCE, Balance.MAGLEV),
                     ConnectionPolicySpec::budgetFollowsWindow);
 
     private PoolSpec() {}
+
+    /** Zones with their endpoints, endpoints, or discovery; never both zones and endpoints. */
+    private static Map<String, Object> schemaRules() {
+        Map<String, Object> listedZones = new TreeMap<>(ConfigSpec.required(ZONES));
+        Map<String, Object> eachZone = new TreeMap<>(ConfigSpec.required(ENDPOINTS));
+        eachZone.put("items", ConfigSpec.required(ENDPOINTS));
+        listedZones.put("properties", Map.of(ZONES.name(), eachZone));
+        List<Object> forms = new ArrayList<>(List.of(listedZones, ConfigSpec.required(POOL_ENDPOINTS)));
+        DISCOVERY.forEach(key -> forms.add(ConfigSpec.required(key)));
+        return new TreeMap<>(
+                Map.of("anyOf", forms, "not", Map.of("required", List.of(ZONES.name(), POOL_ENDPOINTS.name()))));
+    }
+
+    /** Whether a pool finds endpoints at run time. */
+    static boolean discovers(Values pool) {
+        return DISCOVERY.stream().anyMatch(pool::says);
+    }
 
     /**
      * @param forRequests whether a listener that reads requests uses it
@@ -204,7 +224,8 @@ public final class PoolSpec {
                 EjectionSpec.buildOrNull(pool.of(EJECTION)),
                 FailoverSpec.build(pool.of(FAILOVER), layer4),
                 FailoverSpec.slowStart(pool.of(FAILOVER)),
-                zones(pool).stream().map(zone -> zone(pool, zone.value())).toList());
+                zones(pool).stream().map(zone -> zone(pool, zone.value())).toList(),
+                discovers(pool));
     }
 
     private static HealthCheckConfig healthCheckOrNull(Values pool, Values check) {
@@ -214,6 +235,14 @@ public final class PoolSpec {
     /** The zones of a pool. Endpoints that are listed without zones form one primary zone. */
     public static List<Located<Values>> zones(Values pool) {
         Located<List<Located<Values>>> endpoints = pool.located(POOL_ENDPOINTS);
+        if (endpoints == null) {
+            endpoints = DISCOVERY.stream()
+                    .filter(pool::says)
+                    .findFirst()
+                    .map(key -> new Located<>(
+                            List.<Located<Values>>of(), pool.located(key).spot()))
+                    .orElse(null);
+        }
         if (endpoints == null || pool.says(ZONES)) {
             return pool.items(ZONES);
         }

@@ -36,7 +36,7 @@ public final class ViaSpec implements ValueType<Values> {
         return zone.says(OF_ZONE) ? zone.of(OF_ZONE) : pool.of(OF_POOL);
     }
 
-    static ViaConfig build(Values pool, Values zone) {
+    public static ViaConfig build(Values pool, Values zone) {
         Values via = of(pool, zone);
         return via == null ? ViaConfig.NONE : new ViaConfig(values(via, PRIMARY), values(via, BACKUP));
     }

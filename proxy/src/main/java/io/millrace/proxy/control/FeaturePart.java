@@ -3,6 +3,7 @@ package io.millrace.proxy.control;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.policy.RequestFilter;
@@ -49,7 +50,12 @@ public interface FeaturePart extends NodePart<Void> {
         return null;
     }
 
-    /** Gets the pools before health checks or workers see them; also when the addresses of a host name change. */
+    /** Adds the endpoints that it has found at run time. See {@link NodeContext#refreshEndpoints}. */
+    default List<PoolConfig> withEndpoints(List<PoolConfig> pools) {
+        return pools;
+    }
+
+    /** Gets the pools before health checks or workers see them; also when their endpoints change without a reload. */
     default void onPools(Config config, Pools pools) {}
 
     /** Its metrics under the active configuration. A group is registered once, and removed when its key is gone. */

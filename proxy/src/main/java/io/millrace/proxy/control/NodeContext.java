@@ -27,6 +27,9 @@ public interface NodeContext {
     /** Waits for the end of a reload under way, and delays the next one while {@code reader} runs. */
     <T> T betweenReloads(Supplier<T> reader);
 
+    /** Applies what {@link FeaturePart#withEndpoints} returns now. It waits for a reload or a stop under way. */
+    void refreshEndpoints();
+
     /** Whether the node has started and is not stopping. */
     boolean serving();
 

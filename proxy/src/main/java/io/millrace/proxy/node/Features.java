@@ -17,6 +17,7 @@ public final class Features implements Extensions.Provider {
         Extension[] all = {
             // Features start in this order and stop in reverse.
             new io.millrace.proxy.feature.links.LinksFeature(),
+            new io.millrace.proxy.feature.discovery.DiscoveryFeature(),
             new io.millrace.proxy.feature.gtm.GtmFeature(),
             new io.millrace.proxy.feature.capacity.CapacityFeature(),
             new io.millrace.proxy.feature.drill.DrillFeature(),

@@ -114,7 +114,7 @@ public final class Node {
         health =
                 new NodeHealth(workers.all(), transport.transport(), Seeds.next(), Descriptors.probes(freeDescriptors));
         workers.watchFrom(health.wire().loop());
-        hostNames = new HostNames(health, () -> this.snapshot.pools().all(), Seeds.next(), this::putAddressesInForce);
+        hostNames = new HostNames(health, () -> this.snapshot.pools().all(), Seeds.next(), this::refreshEndpoints);
         decisions = new NodeDecisions(config, health);
         tls = new NodeTls(next -> Stream.concat(
                         health.fromFiles(next).stream(),
@@ -252,7 +252,7 @@ public final class Node {
         Config next = change.next();
         Snapshot before = snapshot;
         List<PoolConfig> poolsBefore = poolsInForce;
-        poolsInForce = hostNames.apply(next);
+        poolsInForce = hostNames.apply(next.names(), features.pools(next));
         Pools nextPools = before.pools()
                 .next(poolsInForce, next.node().zone(), material.tls().pools(), material.cookieSecrets(), nextSessions);
         watchHealth(next, nextPools);
@@ -268,12 +268,15 @@ public final class Node {
         publish();
     }
 
-    /** Puts the present addresses of host names in force, as a reload of the same configuration would. */
-    private synchronized void putAddressesInForce() {
+    /** Applies the discovered endpoints and the addresses of host names, as a reload of the same configuration would. */
+    synchronized void refreshEndpoints() {
+        if (stopped) {
+            return;
+        }
         Snapshot before = snapshot;
         Config config = before.config();
-        List<PoolConfig> next = hostNames.expanded(config.pools());
-        if (stopped || next.equals(poolsInForce)) {
+        List<PoolConfig> next = hostNames.follow(config.names(), features.pools(config));
+        if (next.equals(poolsInForce)) {
             return;
         }
         poolsInForce = next;

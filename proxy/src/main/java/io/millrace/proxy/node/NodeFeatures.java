@@ -3,7 +3,9 @@ package io.millrace.proxy.node;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
@@ -44,6 +46,15 @@ final class NodeFeatures implements NodeContext {
         return parts.stream().flatMap(part -> each.apply(part).stream()).toList();
     }
 
+    /** The pools of a configuration with the endpoints that the parts have found. */
+    List<PoolConfig> pools(Config config) {
+        List<PoolConfig> pools = config.pools();
+        for (FeaturePart part : parts) {
+            pools = part.withEndpoints(pools);
+        }
+        return pools;
+    }
+
     /** Closes each part before those that it uses. */
     void close() {
         for (int i = parts.size() - 1; i >= 0; i--) {
@@ -61,6 +72,11 @@ final class NodeFeatures implements NodeContext {
         synchronized (node) {
             return reader.get();
         }
+    }
+
+    @Override
+    public void refreshEndpoints() {
+        node.refreshEndpoints();
     }
 
     @Override

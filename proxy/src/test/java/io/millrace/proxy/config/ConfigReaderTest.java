@@ -175,7 +175,8 @@ public final class ConfigReaderTest {
                         EJECTION,
                         TIERS,
                         Duration.ofSeconds(30),
-                        List.of(new ZoneConfig("z", Role.PRIMARY, 0, List.of(endpoint("10.0.0.1", 80, 1))))));
+                        List.of(new ZoneConfig("z", Role.PRIMARY, 0, List.of(endpoint("10.0.0.1", 80, 1)))),
+                        false));
     }
 
     @Test
@@ -287,7 +288,8 @@ public final class ConfigReaderTest {
                                         Role.BACKUP,
                                         1,
                                         List.of(new EndpointConfig(
-                                                Localhost.at(65535), null, Resolve.ALL, 0, AdminState.READY, null))))));
+                                                Localhost.at(65535), null, Resolve.ALL, 0, AdminState.READY, null)))),
+                        false));
     }
 
     @Test

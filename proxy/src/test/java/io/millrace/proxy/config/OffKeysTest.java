@@ -66,6 +66,7 @@ final class OffKeysTest {
             "body",
             "certificates",
             "command",
+            "datacenter",
             "else",
             "expect",
             "expect-body",
@@ -77,20 +78,24 @@ final class OffKeysTest {
             "host-regex",
             "method",
             "name",
+            "namespace",
             "networks",
             "path-regex",
             "path-suffix",
             "pool",
             "pools",
+            "port",
             "query",
             "regex",
             "send",
             "service",
             "services",
             "sign-in-parameter",
+            "tag",
             "track",
             "user",
-            "via");
+            "via",
+            "zone-key");
 
     /** The keys that read {@code off} without an error or a warning, by their paths. */
     private static final Map<String, Key<?>> ACCEPTING = accepting(ConfigSpec.ROOT, "", new LinkedHashMap<>());

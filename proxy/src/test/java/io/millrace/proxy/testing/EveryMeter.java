@@ -6,6 +6,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +35,7 @@ public final class EveryMeter implements AutoCloseable {
                         .buildIssuedBy(Certificates.authority()));
         RevocationLists.write(
                 folder.resolve("a.crl"), CERTIFICATE, Instant.now().plus(1, ChronoUnit.DAYS));
+        Files.writeString(folder.resolve("endpoints.yaml"), "endpoints: []\n");
         RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
         String text = """
                 listeners:
@@ -61,6 +63,7 @@ public final class EveryMeter implements AutoCloseable {
                     zones: [ { name: a, capacity: 1M, endpoints: [ "%2$s" ] } ]
                   - name: new
                     via: line
+                    discovery: { file: %1$s/endpoints.yaml }
                     upstream-protocol: h2
                     tls: { certificate: %1$s/a.pem, key: %1$s/a.key, ca: %1$s/a.pem }
                     zones: [ { name: a, endpoints: [ "%2$s" ] } ]

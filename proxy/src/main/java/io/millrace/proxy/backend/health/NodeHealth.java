@@ -4,6 +4,7 @@ import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.alarm.AlarmCounts;
 import io.millrace.healthcheck.alarm.Alarms;
 import io.millrace.healthcheck.alarm.TestOutcome;
+import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.outlier.UrgentNews;
@@ -236,6 +237,14 @@ public final class NodeHealth implements AutoCloseable {
     /** From the next {@link #apply} on, {@code next} hands the pools to the monitor, with what it adds to them. For one part only. */
     public synchronized void applyThrough(BiConsumer<Collection<Pool>, List<WatchedPool>> next) {
         applying = next;
+    }
+
+    /** Records an event that begins or ends one of the {@link #alsoTrackProblems tracked problems}. It does not wait. */
+    public void record(Change event) {
+        wire.loop().execute(() -> {
+            journal().record(event, NanoClock.now());
+            refreshProblems();
+        });
     }
 
     /** As {@link Alarms#refreshProblems}. */

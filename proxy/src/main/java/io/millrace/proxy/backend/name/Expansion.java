@@ -48,7 +48,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
     }
 
     private static boolean named(EndpointConfig endpoint) {
-        return endpoint.hostName() != null;
+        return endpoint.address().isUnresolved();
     }
 
     /** One expansion under way. */

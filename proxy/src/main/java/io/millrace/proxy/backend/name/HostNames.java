@@ -7,6 +7,7 @@ import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.name.KnownName;
 import io.millrace.healthcheck.name.NameCounters;
+import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.name.Names;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.proxy.backend.health.NodeHealth;
@@ -87,14 +88,19 @@ public final class HostNames implements AutoCloseable {
      * The pools of a configuration with the addresses of its host names, which are asked for from here on. Waits up to 3 s for
      * names that nobody has asked for yet, then goes on without them.
      */
-    public List<PoolConfig> apply(Config config) {
-        Map<String, Set<String>> wanted = Expansion.poolsByName(config.pools());
+    public List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written) {
+        Map<String, Set<String>> wanted = Expansion.poolsByName(written);
         poolsByName = wanted;
-        await(names.apply(config.names(), wanted.keySet()));
+        await(names.apply(policy, wanted.keySet()));
         health.retainHostNames(
                 (pool, name) -> wanted.getOrDefault(name, Set.of()).contains(pool));
         watch(!wanted.isEmpty());
-        return expanded(config.pools());
+        return expanded(written);
+    }
+
+    /** As {@link #apply}, but asks nothing if the pools have the same names as before. */
+    public List<PoolConfig> follow(NamePolicy policy, List<PoolConfig> written) {
+        return Expansion.poolsByName(written).equals(poolsByName) ? expanded(written) : apply(policy, written);
     }
 
     /** As {@link Names#inherit}. */
@@ -171,7 +177,7 @@ public final class HostNames implements AutoCloseable {
     }
 
     /** The pools with the addresses that are known now. */
-    public synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
+    private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
         Expansion expansion = Expansion.of(pools, names.known());
         expansion.complaints().stream()
                 .filter(complaint -> !complaints.contains(complaint))

@@ -58,6 +58,10 @@ public final class EndpointLimiter {
         return enqueued;
     }
 
+    synchronized @Nullable Pool activePool() {
+        return current;
+    }
+
     /** The active version of the pool, or its routing, has changed: serves or redirects the waiters accordingly. */
     public synchronized void follow(Pool pool) {
         current = pool;

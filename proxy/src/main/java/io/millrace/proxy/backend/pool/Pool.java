@@ -135,6 +135,15 @@ public final class Pool {
         return lanes.awaitsChecks();
     }
 
+    /**
+     * The active version of a pool with discovery, else this one. A client that has run out of endpoints goes on there, because a
+     * deployment may have replaced them all.
+     */
+    public Pool latest() {
+        Pool active = config.discovered() ? counters.limiter().activePool() : null;
+        return active == null ? this : active;
+    }
+
     Lanes lanes() {
         return lanes;
     }

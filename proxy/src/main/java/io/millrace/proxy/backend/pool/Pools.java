@@ -159,7 +159,8 @@ public final class Pools {
                 config.slowStart(),
                 config.ejection(),
                 plans,
-                firstCheck(config.balance()));
+                firstCheck(config.balance()),
+                config.discovered());
         Pool before = byName.get(config.name());
         PoolCounters counters = before == null ? new PoolCounters(workers) : before.counters();
         Pool pool = new Pool(config, tls, affinity.apply(members), counters, plan, members, workers, seeds.nextLong());
@@ -192,9 +193,12 @@ public final class Pools {
                 zone.tier(),
                 config.weight(),
                 config.state(),
-                check == null ? null : check.of(config, tls == null ? null : new CheckMaterial(tls)),
+                check == null || config.reportedDown()
+                        ? null
+                        : check.of(config, tls == null ? null : new CheckMaterial(tls)),
                 endpoint.passOver(),
-                endpoint.traffic());
+                endpoint.traffic(),
+                config.reportedDown());
     }
 
     /** The endpoints of this object that {@code next} no longer has. */

@@ -59,7 +59,7 @@ public final class TableAffinity implements Affinity {
         this.names = endpoints.stream()
                 .mapToLong(each -> Mix.endpoint(pool, each.identity().hostAndPort()))
                 .toArray();
-        this.slots = new int[Integer.highestOneBit(names.length) * 4];
+        this.slots = new int[Integer.highestOneBit(Math.max(1, names.length)) * 4];
         for (int place = 0; place < names.length; place++) {
             int slot = slot(names[place]);
             slots[slot] = slots[slot] == 0 ? place + 1 : slots[slot];

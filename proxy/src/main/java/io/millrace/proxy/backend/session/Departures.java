@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * Which endpoints an operator took out of pools with a table of sessions.
  *
  * <p>Pure. One that a host name no longer stands for was taken out by nobody: other nodes may see other addresses, and it may be back.
+ * The same holds for a pool with discovery.
  */
 public final class Departures {
 
@@ -33,7 +34,7 @@ public final class Departures {
     public static Set<Long> between(Collection<PoolConfig> before, Collection<PoolConfig> next) {
         Map<String, Set<String>> staying = new HashMap<>();
         for (PoolConfig pool : next) {
-            if (pool.affinity() != null && pool.affinity().table() != null) {
+            if (pool.affinity() != null && pool.affinity().table() != null && !pool.discovered()) {
                 Set<String> said = new HashSet<>();
                 endpoints(pool).forEach(endpoint -> {
                     said.add(written(endpoint));
@@ -66,6 +67,9 @@ public final class Departures {
         if (nextOrNull != null
                 && nextOrNull.affinity() != null
                 && tableNames(nextOrNull).equals(tableNames(before))) {
+            if (nextOrNull.discovered()) {
+                return Set.of();
+            }
             Set<String> inMaintenance = endpoints(before)
                     .filter(endpoint -> endpoint.state() == AdminState.MAINTENANCE)
                     .map(Departures::written)

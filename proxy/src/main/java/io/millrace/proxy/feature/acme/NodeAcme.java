@@ -1,13 +1,11 @@
 package io.millrace.proxy.feature.acme;
 
-import io.millrace.healthcheck.event.Change;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.decision.StateDirectory;
-import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +65,7 @@ final class NodeAcme implements FeaturePart {
                     "acme: this node was started without node.state-dir (expected: a restart, or millrace upgrade)");
         }
         if (alarms == null) {
-            alarms = new CertificateAlarms(this::record);
+            alarms = new CertificateAlarms(node.health()::record);
             node.health().alsoTrackProblems(alarms::isOpen);
             node.decisions().store().onReports(topic -> {
                 if (topic == ClusterPeers.TOPIC) {
@@ -78,13 +76,6 @@ final class NodeAcme implements FeaturePart {
         AcmeRuntime started = new AcmeRuntime(node, directory, config, http, counters, alarms);
         runtime = started;
         return started;
-    }
-
-    private void record(Change event) {
-        node.health().wire().loop().execute(() -> {
-            node.health().journal().record(event, NanoClock.now());
-            node.health().refreshProblems();
-        });
     }
 
     private void wake() {

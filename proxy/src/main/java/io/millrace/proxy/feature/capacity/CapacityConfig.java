@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The capacities and demands that a configuration declares.
  *
- * @param backends of zones and endpoints, by {@link #zoneKey} and {@link #endpointKey}
+ * @param backends of zones and endpoints, by {@link #zoneKey} and {@link #endpointKey}; by a pool's name, of its
+ *     other endpoints
  * @param addressPools capacities by the name of the address pool
  * @param demands declared demands by the name of the address pool
  * @param report null unless this node reports its load as the demand of an address pool
@@ -42,7 +43,7 @@ public record CapacityConfig(
                 ? endpoint.address()
                 : InetSocketAddress.createUnresolved(
                         endpoint.hostName(), endpoint.address().getPort());
-        return backends.getOrDefault(endpointKey(pool, written), Workload.UNKNOWN);
+        return backends.getOrDefault(endpointKey(pool, written), backends.getOrDefault(pool, Workload.UNKNOWN));
     }
 
     public Workload ofAddressPool(String name) {

@@ -30,12 +30,21 @@ final class CapacitySpec {
     static final Key<Workload> OF_ZONE = Key.optional(
             "capacity", CAPACITY, "the sum of its endpoints", "The load of this pool that the whole zone can carry");
 
+    static final Key<Workload> OF_EACH_ENDPOINT = Key.optional(
+            "endpoint-capacity",
+            CAPACITY,
+            "none",
+            "The capacity of each endpoint that has none of its own, such as a discovered one");
+
     private CapacitySpec() {}
 
     static CapacityConfig build(Values root) {
         Map<String, Workload> backends = new HashMap<>();
         for (Located<Values> pool : root.items(ConfigSpec.POOLS)) {
             String name = pool.value().of(PoolSpec.NAME);
+            if (pool.value().says(OF_EACH_ENDPOINT)) {
+                backends.put(name, pool.value().of(OF_EACH_ENDPOINT));
+            }
             for (Located<Values> zone : PoolSpec.zones(pool.value())) {
                 Values keys = zone.value();
                 if (keys.says(OF_ZONE)) {

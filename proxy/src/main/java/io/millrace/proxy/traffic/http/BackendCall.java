@@ -127,7 +127,7 @@ final class BackendCall {
         return key;
     }
 
-    /** A reload has replaced the pool while the request was queued. */
+    /** A reload or discovery has replaced the pool while the request had no endpoint. */
     void moveTo(Pool current) {
         pool().load(worker).exchangeEnded();
         current.load(worker).exchangeBegun();

@@ -271,6 +271,12 @@ final class Search implements EndpointSlot.Waiter {
             awaitSlot(false);
             return;
         }
+        if (endpoint == null && pool.latest() != pool) {
+            lost = null;
+            exchange.moveTo(pool.latest());
+            attempt(nowNanos);
+            return;
+        }
         if (endpoint == null && awaitsChecks && tryAwaitChecks()) {
             return;
         }

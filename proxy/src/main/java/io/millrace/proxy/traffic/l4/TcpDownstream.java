@@ -195,6 +195,11 @@ public final class TcpDownstream extends ProtocolConnection
             awaitSlot();
             return;
         }
+        if (endpoint == null && budgetNanos > 0 && pool.latest() != pool) {
+            moveTo(pool.latest());
+            connectNext();
+            return;
+        }
         if (endpoint == null && awaitsChecks && tryAwaitChecks()) {
             return;
         }
@@ -275,12 +280,16 @@ public final class TcpDownstream extends ProtocolConnection
     public void onPickAgain(Pool current) {
         leaveQueue();
         if (current != pool) {
-            endSession();
-            session = null;
-            pool = current;
-            beginSession();
+            moveTo(current);
         }
         connectNext();
+    }
+
+    private void moveTo(Pool current) {
+        endSession();
+        session = null;
+        pool = current;
+        beginSession();
     }
 
     @Override

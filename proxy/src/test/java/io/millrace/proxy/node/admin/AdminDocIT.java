@@ -108,7 +108,7 @@ class AdminDocIT {
                     .satisfiesExactly(
                             alone -> assertThat(alone).startsWith("404").endsWith("/cluster"),
                             calm -> assertThat(calm).startsWith("409").endsWith("/failback"),
-noAcme -> assertThat(noAcme).startsWith("404").endsWith("/certificates/renew"),
+                            noAcme -> assertThat(noAcme).startsWith("404").endsWith("/certificates/renew"),
                             unchanged -> assertThat(unchanged).startsWith("409").endsWith("/rollback"),
                             noReport -> assertThat(noReport).startsWith("404").endsWith("/drills/reports/latest"));
         }

@@ -34,6 +34,8 @@ const SAYINGS = {
   RELOAD_ROLLED_BACK: () => 'was rolled back by hand',
   CAPACITY_SHORT: (subject) => `is short: ${subject}`,
   CAPACITY_RESTORED: (subject) => `is sufficient again: ${subject}`,
+  DISCOVERY_STALE: (subject) => `the endpoints from ${subject} are stale`,
+  DISCOVERY_BACK: (subject, {after}) => `${subject} ${after === 'removed' ? 'is no longer used' : 'works again'}`,
   CERTIFICATE_FAILING: (subject) => `${subject} cannot be renewed`,
   CERTIFICATE_RENEWED: (subject, {after}) => `${subject} was ${after === 'removed' ? 'removed' : 'renewed'}`,
   LINK_DOWN: (subject) => `${subject} is down`,

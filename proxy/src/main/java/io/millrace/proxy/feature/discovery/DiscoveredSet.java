@@ -1,0 +1,201 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.proxy.config.ConfigSpec;
+import io.millrace.proxy.config.PoolSpec;
+import io.millrace.proxy.control.client.Harmless;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The endpoints that one pool uses, and the decision whether a newer report replaces them.
+ *
+ * <p>Threading: any thread. Time: monotonic nanoseconds, as arguments.
+ */
+@NullMarked
+final class DiscoveredSet {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveredSet.class);
+    private static final int MAX_NAMED = 5;
+    private static final int MAX_PROBLEM_LENGTH = 600;
+
+    private final String pool;
+    private final DiscoveryConfig.PoolDiscovery settings;
+    private final CountDownLatch heard = new CountDownLatch(1);
+    private List<Instance> endpoints;
+    private long confirmedNanos;
+    private @Nullable List<Instance> reported;
+    private long reportedNanos;
+
+    /** Whether {@link #endpoints} follow from {@link #reported}. */
+    private boolean current;
+
+    private boolean fromSource;
+    private boolean held;
+    private @Nullable String refusal;
+    private @Nullable String failure;
+
+    /** @param initial what the pool uses until its source reports */
+    DiscoveredSet(String pool, DiscoveryConfig.PoolDiscovery settings, List<Instance> initial, long nowNanos) {
+        this.pool = pool;
+        this.settings = settings;
+        this.endpoints = initial;
+        this.confirmedNanos = nowNanos;
+    }
+
+    String pool() {
+        return pool;
+    }
+
+    /** Whether a pool with these settings can go on with this object and its source. */
+    boolean suits(DiscoveryConfig.PoolDiscovery other) {
+        return settings.source().equals(other.source()) && settings.staleAfter().equals(other.staleAfter());
+    }
+
+    String source() {
+        return settings.source().describe();
+    }
+
+    synchronized List<Instance> endpoints() {
+        return endpoints;
+    }
+
+    /** Whether its endpoints are from its own source, and not stored or left from another one. */
+    synchronized boolean fromSource() {
+        return fromSource;
+    }
+
+    /** Takes a report of the source. Returns whether {@link #settle} has something to do. */
+    synchronized boolean onReport(List<Instance> instances, long nowNanos) {
+        boolean recovered = failure != null;
+        if (recovered) {
+            LOG.info("discovery of pool {}: {} works again", pool, source());
+        }
+        current &= instances.equals(reported);
+        reported = instances;
+        reportedNanos = nowNanos;
+        confirmedNanos = current ? nowNanos : confirmedNanos;
+        failure = null;
+        heard.countDown();
+        return !current || recovered;
+    }
+
+    synchronized void onFailure(String why) {
+        String text = Harmless.line(why.substring(0, Math.min(why.length(), MAX_PROBLEM_LENGTH)));
+        if (!text.equals(failure)) {
+            LOG.warn("discovery of pool {}: {}; it keeps its {} endpoints", pool, text, endpoints.size());
+        }
+        failure = text;
+        heard.countDown();
+    }
+
+    /** Waits for the first report or failure. */
+    boolean awaitSource(long timeoutNanos) throws InterruptedException {
+        return heard.await(timeoutNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Takes over the last report, unless it is too large or would leave a working pool empty.
+     *
+     * @param room how many endpoints the node has room for in this pool
+     * @param stillServe whether one of these endpoints passes its check
+     * @return how many endpoints were added, removed or changed
+     */
+    synchronized int settle(int room, Predicate<List<Instance>> stillServe) {
+        if (current || reported == null) {
+            return 0;
+        }
+        List<Instance> next =
+                EndpointSets.next(endpoints, reported, !(settings.source() instanceof SourceConfig.OfFile));
+        String tooLarge = tooLarge(next, room);
+        held = tooLarge == null
+                && EndpointSets.isEmpty(next)
+                && !EndpointSets.isEmpty(endpoints)
+                && stillServe.test(endpoints);
+        String why = held ? "the source reports no ready endpoint, but the known ones still work" : tooLarge;
+        if (why != null && !why.equals(refusal)) {
+            LOG.warn("discovery of pool {}: {}; it keeps its {} endpoints", pool, why, endpoints.size());
+        }
+        refusal = why;
+        if (why != null) {
+            return 0;
+        }
+        current = true;
+        fromSource = true;
+        confirmedNanos = reportedNanos;
+        if (next.equals(endpoints)) {
+            return 0;
+        }
+        int changes = logChanges(next);
+        endpoints = next;
+        return changes;
+    }
+
+    private @Nullable String tooLarge(List<Instance> next, int room) {
+        if (next.size() > EndpointSource.MAX_ENDPOINTS) {
+            return EndpointSource.TOO_MANY;
+        }
+        if (next.size() > Math.max(room, endpoints.size())) {
+            return next.size() + " endpoints (expected: at most " + ConfigSpec.MAX_ENDPOINTS + " in all pools)";
+        }
+        long zones = next.stream().map(Instance::zone).distinct().count();
+        return zones > PoolSpec.MAX_ZONES ? zones + " zones (expected: at most " + PoolSpec.MAX_ZONES + ")" : null;
+    }
+
+    /** Returns their number, which is at least 1: a new order is a change too. */
+    private int logChanges(List<Instance> next) {
+        Map<InetSocketAddress, Instance> removed = new HashMap<>();
+        endpoints.forEach(each -> removed.put(each.address(), each));
+        List<Instance> added = new ArrayList<>();
+        List<Instance> changed = new ArrayList<>();
+        for (Instance each : next) {
+            Instance before = removed.remove(each.address());
+            if (!each.equals(before)) {
+                (before == null ? added : changed).add(each);
+            }
+        }
+        LOG.info(
+                "discovery of pool {}: {} endpoints{}{}{}",
+                pool,
+                next.size(),
+                named("added", added),
+                named("changed", changed),
+                named("removed", removed.values()));
+        return Math.max(1, added.size() + changed.size() + removed.size());
+    }
+
+    private static String named(String what, Collection<Instance> some) {
+        String more = some.size() > MAX_NAMED ? " and " + (some.size() - MAX_NAMED) + " more" : "";
+        return some.isEmpty()
+                ? ""
+                : some.stream()
+                        .limit(MAX_NAMED)
+                        .map(each -> Instance.text(each.address()))
+                        .collect(Collectors.joining(", ", "; " + what + " ", more));
+    }
+
+    synchronized DiscoveryStatus status(long nowNanos) {
+        String problem = failure == null ? refusal : failure;
+        String state =
+                failure == null && held ? "held" : problem != null ? "failing" : reported == null ? "waiting" : "ok";
+        long ageNanos = Math.max(0, nowNanos - confirmedNanos);
+        return new DiscoveryStatus(
+                pool,
+                source(),
+                state,
+                ageNanos > settings.staleAfter().toNanos(),
+                endpoints.size(),
+                TimeUnit.NANOSECONDS.toMillis(ageNanos),
+                problem);
+    }
+}

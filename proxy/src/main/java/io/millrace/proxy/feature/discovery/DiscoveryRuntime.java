@@ -1,0 +1,310 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.Ejection;
+import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.pool.MemberStatus;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigSpec;
+import io.millrace.proxy.config.EndpointConfig;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.NodePart;
+import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.net.loop.NanoClock;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the sources of a node and applies their changes, on {@code millrace-discovery}. Applying costs time in
+ * proportion to all endpoints, so changes that come close together are applied as one.
+ *
+ * <p>Threading: any thread but a worker.
+ */
+@NullMarked
+final class DiscoveryRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveryRuntime.class);
+
+    /** How long a start or a reload waits for new sources. */
+    private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Lets an endpoint that moves between two slices arrive as no change. */
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** After applying, it rests this many times as long, but not so long that a change would wait a second. */
+    private static final int REST_FACTOR = 9;
+
+    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A pool's set with its source and its counters, which outlive a change of the source. */
+    record Running(DiscoveredSet set, SourceThread thread, LongAdder changes, LongAdder failures) {}
+
+    /** @param listed the endpoints that the configuration lists */
+    private record Active(DiscoveryConfig config, Map<String, Running> pools, int listed) {}
+
+    private final NodeContext node;
+    private final @Nullable SetFiles files;
+    private final StaleAlarms alarms;
+    private final RegistryClients clients = new RegistryClients();
+    private final ScheduledExecutorService thread = OnDemandThread.named("millrace-discovery");
+    private final AtomicBoolean queued = new AtomicBoolean();
+    private final LongAdder applyNanos = new LongAdder();
+    private final LongAdder applies = new LongAdder();
+    private volatile Active active = new Active(new DiscoveryConfig(Map.of()), Map.of(), 0);
+    private volatile long restUntilNanos = NanoClock.now();
+    private boolean ticking;
+
+    DiscoveryRuntime(NodeContext node, StaleAlarms alarms) {
+        StateDirectory directory = node.decisions().directory();
+        this.node = node;
+        this.files = directory == null ? null : new SetFiles(directory);
+        this.alarms = alarms;
+    }
+
+    /**
+     * Starts the new sources and waits briefly for them. From here on, {@link #withEndpoints} follows {@code next}.
+     *
+     * @param inherited the sets of a predecessor process, by pool
+     */
+    NodePart.Prepared<Void> prepare(Config next, DiscoveryConfig config, Map<String, StoredSet> inherited) {
+        Active before = active;
+        Map<String, Running> pools = new LinkedHashMap<>();
+        config.pools().forEach((name, settings) -> {
+            Running known = before.pools().get(name);
+            pools.put(
+                    name,
+                    known != null && known.set().suits(settings)
+                            ? known
+                            : start(name, settings, known, inherited.get(name)));
+        });
+        int listed = next.pools().stream()
+                .flatMap(pool -> pool.zones().stream())
+                .mapToInt(zone -> zone.endpoints().size())
+                .sum();
+        Active prepared = new Active(config, pools, listed);
+        awaitSources(missingIn(prepared, before));
+        settle(prepared);
+        active = prepared;
+        return new NodePart.Prepared<>(null, () -> commit(before), () -> {
+            active = before;
+            missingIn(prepared, before).forEach(added -> added.thread().stop());
+            // What was settled for the pools that stay has yet to be applied.
+            thread.execute(node::refreshEndpoints);
+        });
+    }
+
+    private static List<Running> missingIn(Active from, Active other) {
+        return from.pools().values().stream()
+                .filter(each -> !each.equals(other.pools().get(each.set().pool())))
+                .toList();
+    }
+
+    /** A pool whose source changes keeps its endpoints until the new source has some. */
+    private Running start(
+            String pool,
+            DiscoveryConfig.PoolDiscovery settings,
+            @Nullable Running before,
+            @Nullable StoredSet inherited) {
+        List<Instance> initial = before == null
+                ? stored(pool, settings.source().describe(), inherited)
+                : before.set().endpoints();
+        DiscoveredSet set = new DiscoveredSet(pool, settings, initial, NanoClock.now());
+        LongAdder failures = before == null ? new LongAdder() : before.failures();
+        SourceThread source = new SourceThread(set, settings, clients, this::wake, failures);
+        source.start();
+        return new Running(set, source, before == null ? new LongAdder() : before.changes(), failures);
+    }
+
+    private List<Instance> stored(String pool, String source, @Nullable StoredSet inherited) {
+        try {
+            if (inherited != null) {
+                return inherited.instances();
+            }
+        } catch (IOException e) {
+            LOG.warn("discovery of pool {}: cannot use the endpoints of the old process: {}", pool, e.getMessage());
+        }
+        return files == null ? List.of() : files.read(pool, source);
+    }
+
+    private static void awaitSources(List<Running> started) {
+        long endNanos = NanoClock.now() + FIRST_REPORT_NANOS;
+        try {
+            for (Running each : started) {
+                DiscoveredSet set = each.set();
+                if (!set.awaitSource(endNanos - NanoClock.now())) {
+                    LOG.warn(
+                            "discovery of pool {}: no response from {} yet; it begins with {} endpoints",
+                            set.pool(),
+                            set.source(),
+                            set.endpoints().size());
+                }
+            }
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void commit(Active before) {
+        missingIn(before, active).forEach(removed -> removed.thread().stop());
+        if (files != null) {
+            files.prune(active.pools().keySet());
+        }
+        if (!ticking) {
+            ticking = true;
+            var unused = thread.scheduleWithFixedDelay(this::wake, 0, 500, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    List<PoolConfig> withEndpoints(List<PoolConfig> pools) {
+        Active now = active;
+        return pools.stream()
+                .map(pool -> {
+                    Running running = now.pools().get(pool.name());
+                    DiscoveryConfig.PoolDiscovery settings =
+                            now.config().pools().get(pool.name());
+                    return running == null || settings == null || !pool.discovered()
+                            ? pool
+                            : EndpointSets.addTo(pool, settings, running.set().endpoints());
+                })
+                .toList();
+    }
+
+    private void wake() {
+        if (queued.compareAndSet(false, true)) {
+            var unused = thread.schedule(
+                    this::turn, Math.max(GATHER_NANOS, restUntilNanos - NanoClock.now()), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void turn() {
+        queued.set(false);
+        try {
+            // Between reloads, the sets are those of the active configuration.
+            Active now = node.betweenReloads(() -> {
+                long beganNanos = NanoClock.now();
+                if (settle(active)) {
+                    node.refreshEndpoints();
+                    long tookNanos = NanoClock.now() - beganNanos;
+                    applies.increment();
+                    applyNanos.add(tookNanos);
+                    restUntilNanos = NanoClock.now() + Math.min(LONGEST_REST_NANOS, REST_FACTOR * tookNanos);
+                }
+                return active;
+            });
+            if (node.serving()) {
+                alarms.follow(statuses());
+            }
+            if (files != null) {
+                files.save(now.pools().values().stream().map(Running::set).toList());
+            }
+        } catch (RuntimeException | VirtualMachineError | LinkageError bug) {
+            LOG.error("discovery: cannot apply a change", bug);
+        }
+    }
+
+    /** Returns whether any set has changed. */
+    private boolean settle(Active of) {
+        int room = ConfigSpec.MAX_ENDPOINTS
+                - of.listed()
+                - of.pools().values().stream()
+                        .mapToInt(each -> each.set().endpoints().size())
+                        .sum();
+        boolean any = false;
+        for (Running each : of.pools().values()) {
+            DiscoveredSet set = each.set();
+            room += set.endpoints().size();
+            int changes = set.settle(room, known -> anyServes(set.pool(), known));
+            room -= set.endpoints().size();
+            each.changes().add(changes);
+            any |= changes > 0;
+        }
+        return any;
+    }
+
+    /**
+     * Whether one of the ready endpoints may work. Without a health check, live traffic decides. A pool that has yet to
+     * start may.
+     */
+    private boolean anyServes(String name, List<Instance> known) {
+        Pool pool = node.active().pools().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElse(null);
+        if (pool == null || !pool.config().discovered()) {
+            return true;
+        }
+        Set<InetSocketAddress> ready = EndpointSets.addresses(known.stream()
+                .filter(each -> each.state() == Instance.State.READY)
+                .toList());
+        Iterator<Endpoint> endpoints = pool.endpoints().iterator();
+        for (ZoneConfig zone : pool.config().zones()) {
+            for (EndpointConfig config : zone.endpoints()) {
+                MemberStatus status = node.health().shownOrNull(endpoints.next());
+                boolean discovered = ready.contains(config.address())
+                        || (config.hostName() != null
+                                && ready.contains(InetSocketAddress.createUnresolved(
+                                        config.hostName(), config.address().getPort())));
+                if (discovered && (status == null || serves(status))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean serves(MemberStatus status) {
+        return status.plan().admin() != AdminState.MAINTENANCE
+                && status.health() != Health.DOWN
+                && (status.plan().check() != null || status.ejection() == Ejection.NONE);
+    }
+
+    Map<String, Running> pools() {
+        return active.pools();
+    }
+
+    List<DiscoveryStatus> statuses() {
+        long nowNanos = NanoClock.now();
+        return active.pools().values().stream()
+                .map(each -> each.set().status(nowNanos))
+                .toList();
+    }
+
+    @Nullable
+    String storeProblem() {
+        return files == null ? null : files.problem();
+    }
+
+    LongAdder applies() {
+        return applies;
+    }
+
+    double applySeconds() {
+        return applyNanos.sum() / 1e9;
+    }
+
+    /** Does not wait for its thread, which may be waiting for the stop that calls this. */
+    void close() {
+        thread.shutdown();
+        active.pools().values().forEach(each -> each.thread().stop());
+        if (files != null) {
+            files.close();
+        }
+    }
+}

@@ -1,0 +1,333 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.config.Addresses;
+import io.millrace.proxy.config.AlarmSpec;
+import io.millrace.proxy.config.ConfigSpec;
+import io.millrace.proxy.config.CrossChecks;
+import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.FileType;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.ListType;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.PoolSpec;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.ScalarType;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.Section;
+import io.millrace.proxy.config.ShortForm;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.Variables;
+import io.millrace.proxy.config.ViaSpec;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/** The pool key {@code discovery}. */
+@NullMarked
+final class DiscoverySpec {
+    /** Each has a thread, and a connection to its registry. */
+    private static final int MAX_POOLS = 500;
+
+    private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+    private static final String LABEL = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
+
+    private static final Key<FileRef> TOKEN_FILE =
+            Key.optional("token-file", new FileType(), "none", "File with the ACL token. It is read for each request");
+    private static final Key<FileRef> CA_FILE = Key.optional(
+            "ca-file", new FileType(), "the system's CAs", "PEM file with the CA certificates of the server");
+    private static final Key<Integer> PORT =
+            Key.optional("port", Scalars.whole(1, 65_535), "as registered", "Port of all endpoints");
+
+    private static final Key<FileRef> FILE = Key.optional(
+            "file", new FileType(), "none", "YAML or JSON file with endpoints or zones, which is watched for changes");
+
+    private static final Key<String> SRV_NAME = Key.required(
+            "name",
+            text("a full name such as _http._tcp.api.example.com", 253, Addresses.HOST_NAME + "\\.?"),
+            "Name of the SRV records; no search list applies");
+    private static final Key<List<Located<InetSocketAddress>>> SRV_SERVERS = Key.optional(
+            "servers",
+            ListType.of("addresses", Addresses.nameServer(), 1, 8),
+            "dns.servers",
+            "Name servers, queried in this order");
+    private static final Key<Values> SRV = Key.optional(
+            "srv",
+            new ShortForm<>(new Section(List.of(SRV_NAME, SRV_SERVERS, PORT)), SRV_NAME),
+            "none",
+            "DNS SRV records. Their priorities become tiers");
+
+    private static final Key<String> CONSUL_SERVICE =
+            Key.required("service", consulName("a service"), "Name of the service");
+    private static final Key<URI> CONSUL_SERVER =
+            Key.withDefault("server", url("a Consul agent"), "http://127.0.0.1:8500", "URL of the HTTP API");
+    private static final Key<String> TAG =
+            Key.optional("tag", text("a tag", 255, "[ -~]+"), "all instances", "Use only the instances with this tag");
+    private static final Key<String> DATACENTER =
+            Key.optional("datacenter", consulName("a datacenter"), "the agent's", "Datacenter of the service");
+    private static final Key<String> ZONE_KEY = Key.withDefault(
+            "zone-key",
+            consulName("a metadata key"),
+            "zone",
+            "Key of the service's or node's metadata that holds the zone");
+    private static final Key<Values> CONSUL = Key.optional(
+            "consul",
+            new ShortForm<>(
+                    new Section(List.of(
+                            CONSUL_SERVICE, CONSUL_SERVER, TAG, DATACENTER, ZONE_KEY, PORT, TOKEN_FILE, CA_FILE)),
+                    CONSUL_SERVICE),
+            "none",
+            "The instances of a Consul service");
+
+    private static final Key<String> SERVICE =
+            Key.required("service", text("the name of a Service", 63, LABEL), "Name of the Service");
+    private static final Key<String> NAMESPACE = Key.optional(
+            "namespace",
+            text("the name of a namespace", 63, LABEL),
+            "the pod's, else default",
+            "Namespace of the Service");
+    private static final Key<String> PORT_NAME = Key.optional(
+            "port",
+            new ScalarType<>(
+                            "the name of a Service's port, or a port of its pods",
+                            Set.of(Tag.STR),
+                            Map.of("type", List.of("string", "integer"), "pattern", "^" + LABEL + "$"),
+                            DiscoverySpec::port)
+                    .expanding(Variables.Scope.ANYWHERE),
+            "the only port",
+            "Name of the Service's port, or the port number of the pods");
+    private static final Key<URI> API_SERVER =
+            Key.optional("server", url("an API server"), "that of the pod's cluster", "URL of the API server");
+    private static final Key<FileRef> API_TOKEN_FILE = Key.optional(
+            TOKEN_FILE.name(),
+            new FileType(),
+            "the service account's, without server",
+            "File with the bearer token. It is read for each request");
+    private static final Key<FileRef> API_CA_FILE = Key.optional(
+            CA_FILE.name(),
+            new FileType(),
+            "the service account's without server, else the system's CAs",
+            CA_FILE.doc());
+    private static final Key<Values> KUBERNETES = Key.optional(
+            "kubernetes",
+            new ShortForm<>(
+                    new Section(List.of(SERVICE, NAMESPACE, PORT_NAME, API_SERVER, API_TOKEN_FILE, API_CA_FILE)),
+                    SERVICE),
+            "none",
+            "The EndpointSlices of a Kubernetes Service");
+
+    private static final List<Key<?>> SOURCES = List.of(FILE, SRV, CONSUL, KUBERNETES);
+    private static final Key<Duration> STALE_AFTER = Key.withDefault(
+            "stale-after",
+            Scalars.duration("3s", "15m"),
+            "30s",
+            "Raise the alarm when the source has not confirmed the endpoints for this long");
+
+    static final Key<Values> DISCOVERY = Key.optional(
+            "discovery",
+            new Section(
+                    List.of(FILE, SRV, CONSUL, KUBERNETES, STALE_AFTER),
+                    Map.of(
+                            "oneOf",
+                            SOURCES.stream()
+                                    .map(key -> Map.of("required", List.of(key.name())))
+                                    .toList())),
+            "none",
+            "One source of endpoints, whose changes apply without a reload");
+
+    private DiscoverySpec() {}
+
+    private static ScalarType<String> text(String expected, int maxLength, String form) {
+        return Scalars.text(expected, maxLength, form, text -> text).expanding(Variables.Scope.ANYWHERE);
+    }
+
+    private static ScalarType<String> consulName(String what) {
+        return text("the name of " + what, 255, "[A-Za-z0-9_][A-Za-z0-9._:-]*");
+    }
+
+    private static ScalarType<URI> url(String whose) {
+        return AlarmSpec.address(whose).expanding(Variables.Scope.ANYWHERE);
+    }
+
+    private static String port(String text) throws Refused {
+        String expected = "a name such as http, or a number 1..65535";
+        if (text.matches("[0-9]+")) {
+            return Integer.toString(Scalars.whole(text, 1, 65_535, expected));
+        }
+        if (text.length() > 63 || !text.matches(LABEL)) {
+            throw new Refused("not a port", expected);
+        }
+        return text;
+    }
+
+    static void check(Values root, Reading reading) {
+        List<Located<Values>> all = CrossChecks.said(CrossChecks.present(root.items(ConfigSpec.POOLS)), DISCOVERY);
+        if (all.size() > MAX_POOLS) {
+            reading.refuse(
+                    all.get(MAX_POOLS).spot(), "too many pools with discovery (expected: at most " + MAX_POOLS + ")");
+        }
+        for (Located<Values> discovery : all) {
+            Values keys = discovery.value();
+            long sources = SOURCES.stream().filter(keys::says).count();
+            if (sources != 1) {
+                reading.refuse(
+                        discovery.spot(),
+                        (sources == 0 ? "no source" : "several sources")
+                                + " (expected: one of file, srv, consul, kubernetes)");
+            }
+            checkFile(keys.of(FILE), keys, reading);
+            checkServer(keys.of(CONSUL), CONSUL_SERVER, reading);
+            checkServer(keys.of(KUBERNETES), API_SERVER, reading);
+            if (keys.of(KUBERNETES) != null && !keys.of(KUBERNETES).says(API_SERVER) && serverOfPod() == null) {
+                reading.warn(keys.located(KUBERNETES).spot(), SourceConfig.OfKubernetes.NO_SERVER);
+            }
+        }
+    }
+
+    /** A broken source stops no start or reload, so its problems are warnings. */
+    private static void checkFile(@Nullable FileRef file, Values discovery, Reading reading) {
+        try {
+            if (file != null) {
+                EndpointFile.parse(file.path(), EndpointFile.text(file.path()));
+            }
+        } catch (IOException e) {
+            reading.warn(discovery.located(FILE).spot(), "cannot use the endpoints: " + e.getMessage());
+        }
+    }
+
+    private static void checkServer(@Nullable Values source, Key<URI> server, Reading reading) {
+        if (source == null) {
+            return;
+        }
+        URI url = source.of(server);
+        if (url != null && url.getRawQuery() != null) {
+            reading.refuse(
+                    source.located(server).spot(), "a query in the URL (expected: none; a token goes into token-file)");
+        }
+        FileRef token = source.of(TOKEN_FILE);
+        if (token != null
+                && url != null
+                && "http".equalsIgnoreCase(url.getScheme())
+                && !url.getHost().matches("localhost|127\\..*|\\[::1]")) {
+            reading.warn(
+                    source.located(TOKEN_FILE).spot(), "the token travels unencrypted (expected: an https:// server)");
+        }
+        try {
+            RegistryClients.token(token == null ? null : token.path());
+        } catch (IOException e) {
+            reading.warn(source.located(TOKEN_FILE).spot(), String.valueOf(e.getMessage()));
+        }
+        try {
+            RegistryClients.trusted(path(source, CA_FILE, null));
+        } catch (IOException e) {
+            reading.warn(source.located(CA_FILE).spot(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    static @Nullable DiscoveryConfig build(Values root) {
+        Map<String, DiscoveryConfig.PoolDiscovery> pools = new LinkedHashMap<>();
+        for (Located<Values> located : root.items(ConfigSpec.POOLS)) {
+            Values pool = located.value();
+            Values discovery = pool.of(DISCOVERY);
+            if (discovery != null) {
+                Map<String, DiscoveryConfig.ListedZone> zones = PoolSpec.zones(pool).stream()
+                        .map(Located::value)
+                        .collect(Collectors.toMap(
+                                zone -> zone.of(PoolSpec.ZONE_NAME),
+                                zone -> new DiscoveryConfig.ListedZone(
+                                        zone.says(PoolSpec.ROLE)
+                                                || zone.says(PoolSpec.TIER)
+                                                || !zone.items(PoolSpec.ENDPOINTS)
+                                                        .isEmpty(),
+                                        zone.of(PoolSpec.STATE))));
+                pools.put(
+                        pool.of(PoolSpec.NAME),
+                        new DiscoveryConfig.PoolDiscovery(
+                                source(discovery, ConfigSpec.names(root)),
+                                discovery.of(STALE_AFTER),
+                                zones,
+                                ViaSpec.build(pool, Values.NONE)));
+            }
+        }
+        return pools.isEmpty() ? null : new DiscoveryConfig(pools);
+    }
+
+    private static SourceConfig source(Values discovery, NamePolicy dns) {
+        if (discovery.says(FILE)) {
+            return new SourceConfig.OfFile(discovery.of(FILE).path().toAbsolutePath());
+        }
+        if (discovery.says(SRV)) {
+            Values srv = discovery.of(SRV);
+            return new SourceConfig.OfSrv(
+                    srv.of(SRV_NAME),
+                    srv.says(SRV_SERVERS)
+                            ? srv.items(SRV_SERVERS).stream()
+                                    .map(Located::value)
+                                    .toList()
+                            : dns.servers(),
+                    srv.of(PORT),
+                    dns);
+        }
+        if (discovery.says(CONSUL)) {
+            Values consul = discovery.of(CONSUL);
+            return new SourceConfig.OfConsul(
+                    new SourceConfig.Server(
+                            consul.of(CONSUL_SERVER), path(consul, TOKEN_FILE, null), path(consul, CA_FILE, null)),
+                    consul.of(CONSUL_SERVICE),
+                    consul.of(TAG),
+                    consul.of(DATACENTER),
+                    consul.of(ZONE_KEY),
+                    consul.of(PORT));
+        }
+        return kubernetes(discovery.of(KUBERNETES), dns);
+    }
+
+    /** The service account's token goes only to the pod's own API server. */
+    private static SourceConfig kubernetes(Values keys, NamePolicy dns) {
+        boolean inPod = !keys.says(API_SERVER);
+        URI url = inPod ? serverOfPod() : keys.of(API_SERVER);
+        SourceConfig.Server server = url == null
+                ? null
+                : new SourceConfig.Server(
+                        url,
+                        path(keys, TOKEN_FILE, inPod ? SERVICE_ACCOUNT.resolve("token") : null),
+                        path(keys, CA_FILE, inPod ? SERVICE_ACCOUNT.resolve("ca.crt") : null));
+        String namespace = keys.says(NAMESPACE) ? keys.of(NAMESPACE) : inPod ? namespaceOfPod() : "default";
+        return new SourceConfig.OfKubernetes(server, namespace, keys.of(SERVICE), keys.of(PORT_NAME), dns.families());
+    }
+
+    private static @Nullable Path path(Values keys, Key<FileRef> key, @Nullable Path otherwise) {
+        FileRef file = keys.of(key);
+        return file == null ? otherwise : file.path();
+    }
+
+    private static @Nullable URI serverOfPod() {
+        String host = System.getenv("KUBERNETES_SERVICE_HOST");
+        InetSocketAddress address = host == null
+                ? null
+                : Instance.address((host.contains(":") ? "[" + host + "]" : host) + ":"
+                        + System.getenv().getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
+        return address == null ? null : URI.create("https://" + Instance.text(address));
+    }
+
+    private static String namespaceOfPod() {
+        try {
+            String name = Files.readString(SERVICE_ACCOUNT.resolve("namespace")).strip();
+            return name.matches(LABEL) ? name : "default";
+        } catch (IOException noPod) {
+            return "default";
+        }
+    }
+}

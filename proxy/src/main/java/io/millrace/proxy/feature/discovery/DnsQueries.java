@@ -1,0 +1,97 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.proxy.config.IpLiteral;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.ResolverConfig;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** Blocking queries to a list of name servers. Threading: one thread. */
+@NullMarked
+final class DnsQueries {
+    private static final int UDP_PAYLOAD_BYTES = 4096;
+
+    /** A server cuts a TCP response at 64 KiB, and Consul does so without a flag. */
+    private static final int MAYBE_CUT_BYTES = 48 * 1024;
+
+    /** @param complete whether it surely has all records */
+    record DnsResponse(Message message, boolean complete) {}
+
+    private final List<InetSocketAddress> configured;
+    private final Duration timeout;
+
+    /** The server that answered last is asked first. */
+    private int preferred;
+
+    /** @param servers empty for those of the system */
+    DnsQueries(List<InetSocketAddress> servers, Duration timeout) {
+        this.configured = servers;
+        this.timeout = timeout;
+    }
+
+    /** Asks for SRV records over TCP first, because servers cut UDP responses without setting the flag. */
+    DnsResponse ask(Name name, int type) throws IOException {
+        Message query = Message.newQuery(Record.newRecord(name, type, DClass.IN));
+        List<InetSocketAddress> servers = configured.isEmpty() ? systemServers() : configured;
+        String problem = "no name server is known";
+        for (boolean tcp : type == Type.SRV ? List.of(true, false) : List.of(false, true)) {
+            for (int attempt = 0; attempt < servers.size(); attempt++) {
+                int index = (preferred + attempt) % servers.size();
+                String server = "name server " + IpLiteral.textWithPort(servers.get(index));
+                try {
+                    Message response = send(query, servers.get(index), tcp);
+                    if (isAnswer(response)) {
+                        preferred = index;
+                        return new DnsResponse(
+                                response,
+                                tcp
+                                        && !response.getHeader().getFlag(Flags.TC)
+                                        && response.numBytes() < MAYBE_CUT_BYTES);
+                    }
+                    problem = server
+                            + (response.getRcode() == Rcode.NOERROR
+                                    ? " does not serve " + name
+                                    : " answers " + Rcode.string(response.getRcode()));
+                } catch (IOException e) {
+                    problem = server + " does not answer";
+                }
+            }
+        }
+        throw new IOException(problem);
+    }
+
+    private Message send(Message query, InetSocketAddress server, boolean tcp) throws IOException {
+        SimpleResolver resolver = new SimpleResolver(server);
+        resolver.setTimeout(timeout);
+        resolver.setTCP(tcp);
+        resolver.setIgnoreTruncation(query.getQuestion().getType() == Type.SRV);
+        resolver.setEDNS(0, UDP_PAYLOAD_BYTES, 0, List.of());
+        return resolver.send(query);
+    }
+
+    /** A referral, or an empty response that is flagged as cut, says nothing about the name. */
+    private static boolean isAnswer(Message response) {
+        boolean conclusive = !response.getHeader().getFlag(Flags.TC)
+                && (response.getHeader().getFlag(Flags.AA)
+                        || response.getHeader().getFlag(Flags.RA));
+        return response.getRcode() == Rcode.NXDOMAIN
+                || (response.getRcode() == Rcode.NOERROR
+                        && (conclusive || !response.getSection(Section.ANSWER).isEmpty()));
+    }
+
+    private static List<InetSocketAddress> systemServers() {
+        ResolverConfig.refresh();
+        return ResolverConfig.getCurrentConfig().servers();
+    }
+}

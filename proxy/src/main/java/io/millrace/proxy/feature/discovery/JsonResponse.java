@@ -1,0 +1,125 @@
+package io.millrace.proxy.feature.discovery;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.http.HttpHeaders;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a JSON response one object at a time, so that a large one is never held whole. Threading: one thread. */
+@NullMarked
+final class JsonResponse implements AutoCloseable {
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    /** Takes the items of an array. */
+    interface ItemReader {
+        void accept(JsonNode item) throws IOException;
+    }
+
+    private final HttpHeaders headers;
+    private final TimedBody body;
+    private @Nullable JsonParser parser;
+
+    JsonResponse(HttpHeaders headers, TimedBody body) {
+        this.headers = headers;
+        this.body = body;
+    }
+
+    /** The message of a Kubernetes Status, else the text itself. */
+    static String messageOf(String text) {
+        try {
+            return MAPPER.readTree(text).path("message").asText(text);
+        } catch (JacksonException notJson) {
+            return text;
+        }
+    }
+
+    /** Empty if it is missing. */
+    String header(String name) {
+        return headers.firstValue(name).orElse("");
+    }
+
+    /** The next object of a stream; null at its end. */
+    @Nullable
+    JsonNode next() throws IOException {
+        return advance() == null ? null : value();
+    }
+
+    /** Reads a response that is an array. */
+    void readArray(ItemReader reader) throws IOException {
+        advance();
+        readItems(reader);
+    }
+
+    /** Reads a response that is an object with the array {@code items}, and returns its member {@code metadata}. */
+    JsonNode readList(ItemReader reader) throws IOException {
+        require(advance() == JsonToken.START_OBJECT);
+        JsonNode metadata = MAPPER.missingNode();
+        boolean hasItems = false;
+        while (advance() == JsonToken.FIELD_NAME) {
+            String name = parser().currentName();
+            JsonToken first = advance();
+            hasItems |= name.equals("items");
+            if (name.equals("items") && first != JsonToken.VALUE_NULL) {
+                readItems(reader);
+            } else {
+                JsonNode value = value();
+                metadata = name.equals("metadata") ? value : metadata;
+            }
+        }
+        require(hasItems);
+        return metadata;
+    }
+
+    private void readItems(ItemReader reader) throws IOException {
+        require(parser().currentToken() == JsonToken.START_ARRAY);
+        while (advance() != JsonToken.END_ARRAY) {
+            require(parser().currentToken() == JsonToken.START_OBJECT);
+            reader.accept(value());
+        }
+    }
+
+    /** Created late, because it reads the first bytes, which a quiet watch does not send. */
+    private JsonParser parser() throws IOException {
+        if (parser == null) {
+            parser = MAPPER.createParser(body);
+        }
+        return parser;
+    }
+
+    private @Nullable JsonToken advance() throws IOException {
+        body.beginValue();
+        try {
+            return parser().nextToken();
+        } catch (JacksonException e) {
+            throw malformed();
+        }
+    }
+
+    private JsonNode value() throws IOException {
+        try {
+            return MAPPER.readTree(parser());
+        } catch (JacksonException e) {
+            throw malformed();
+        }
+    }
+
+    static void require(boolean expected) throws IOException {
+        if (!expected) {
+            throw malformed();
+        }
+    }
+
+    private static IOException malformed() {
+        return new IOException("the response is not the expected JSON");
+    }
+
+    @Override
+    public void close() {
+        body.close();
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.StateMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The discovery of a node. Nothing runs while no pool has it. */
+@NullMarked
+final class NodeDiscovery implements FeaturePart, UpgradePart {
+    private static final StateMessage<StoredSet> STATE = new StateMessage<>("discovery/1", StoredSet.class);
+
+    private final NodeContext node;
+    private @Nullable StaleAlarms alarms;
+    private volatile @Nullable DiscoveryRuntime runtime;
+
+    NodeDiscovery(NodeContext node) {
+        this.node = node;
+    }
+
+    /** Null while no pool has discovery. */
+    @Nullable
+    DiscoveryRuntime runtime() {
+        return runtime;
+    }
+
+    @Override
+    public Prepared<Void> prepare(Config next) {
+        DiscoveryConfig config = next.find(DiscoveryConfig.class);
+        if (config == null) {
+            return Prepared.onCommit(this::remove);
+        }
+        if (runtime != null) {
+            return runtime.prepare(next, config, Map.of());
+        }
+        if (alarms == null) {
+            alarms = new StaleAlarms(node.health());
+        }
+        Map<String, StoredSet> inherited = new HashMap<>();
+        STATE.take(node.inheritance(), set -> inherited.put(set.pool(), set));
+        DiscoveryRuntime started = new DiscoveryRuntime(node, alarms);
+        runtime = started;
+        Prepared<Void> first = started.prepare(next, config, inherited);
+        return new Prepared<>(null, first.commit(), this::remove);
+    }
+
+    private void remove() {
+        close();
+        if (alarms != null) {
+            alarms.follow(List.of());
+        }
+    }
+
+    @Override
+    public List<PoolConfig> withEndpoints(List<PoolConfig> pools) {
+        DiscoveryRuntime running = runtime;
+        return running == null ? pools : running.withEndpoints(pools);
+    }
+
+    @Override
+    public Map<Object, Consumer<Registration>> metrics() {
+        DiscoveryRuntime running = runtime;
+        return running == null ? Map.of() : DiscoveryMetrics.of(running);
+    }
+
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        DiscoveryRuntime running = runtime;
+        if (running != null) {
+            for (DiscoveryRuntime.Running each : running.pools().values()) {
+                successor.send(STATE.of(StoredSet.of(each.set())));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        DiscoveryRuntime running = runtime;
+        if (running != null) {
+            runtime = null;
+            running.close();
+        }
+    }
+}

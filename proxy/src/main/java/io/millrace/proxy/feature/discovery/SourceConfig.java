@@ -1,0 +1,107 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.healthcheck.name.NamePolicy;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a source. Equal ones keep their source across a reload. */
+@NullMarked
+sealed interface SourceConfig {
+    /** What it looks up, without the server. A stored set is used only for the same text. */
+    String describe();
+
+    /** Creates the source, which has its set confirmed at least once in {@code confirmEvery}. */
+    EndpointSource open(Duration confirmEvery, RegistryClients clients);
+
+    /** An HTTP API. The files are read for each request. */
+    record Server(
+            URI url, @Nullable Path tokenFile, @Nullable Path caFile) {}
+
+    /** A YAML or JSON file. */
+    record OfFile(Path file) implements SourceConfig {
+        @Override
+        public String describe() {
+            return "file " + file;
+        }
+
+        @Override
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+            return new FileSource(file);
+        }
+    }
+
+    /** SRV records. A {@code port} replaces theirs. */
+    record OfSrv(
+            String name,
+            List<InetSocketAddress> servers,
+            @Nullable Integer port,
+            NamePolicy dns) implements SourceConfig {
+        @Override
+        public String describe() {
+            return "srv " + name;
+        }
+
+        @Override
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+            return new SrvSource(this, confirmEvery);
+        }
+    }
+
+    /** A Consul service. A {@code port} replaces the registered ones. */
+    record OfConsul(
+            Server server,
+            String service,
+            @Nullable String tag,
+            @Nullable String datacenter,
+            String zoneKey,
+            @Nullable Integer port)
+            implements SourceConfig {
+        @Override
+        public String describe() {
+            return "consul " + (tag == null ? "" : tag + ".") + service
+                    + (datacenter == null ? "" : " in " + datacenter);
+        }
+
+        @Override
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+            return new ConsulSource(this, confirmEvery, clients);
+        }
+    }
+
+    /**
+     * A Kubernetes Service.
+     *
+     * @param server null outside a pod, if none is set
+     * @param port a name or a number; null for the only one
+     */
+    record OfKubernetes(
+            @Nullable Server server,
+            String namespace,
+            String service,
+            @Nullable String port,
+            NamePolicy.Families families)
+            implements SourceConfig {
+        static final String NO_SERVER =
+                "this process is not in a Kubernetes pod (expected: server, token-file and ca-file)";
+
+        @Override
+        public String describe() {
+            return "kubernetes " + namespace + "/" + service + (port == null ? "" : ":" + port);
+        }
+
+        @Override
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+            return server == null
+                    ? () -> {
+                        throw new IOException(NO_SERVER);
+                    }
+                    : new KubernetesSource(this, server, confirmEvery, clients);
+        }
+    }
+}

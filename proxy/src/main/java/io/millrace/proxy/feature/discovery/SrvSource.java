@@ -1,0 +1,192 @@
+package io.millrace.proxy.feature.discovery;
+
+import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.config.PoolSpec;
+import io.millrace.proxy.net.loop.NanoClock;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** Polls SRV records, and resolves their targets. Each priority becomes a zone, and its rank the zone's tier. */
+@NullMarked
+final class SrvSource implements EndpointSource {
+    /** How many possibly cut responses in a row must lack a record before it counts as removed. */
+    static final int CUT_RESPONSES_TO_REMOVE = 30;
+
+    private record SrvTarget(Name name, int port) {}
+
+    /** @param missed the responses since the last one that had it */
+    private record Seen(SRVRecord record, int missed) {}
+
+    private record Resolved(List<InetAddress> addresses, long untilNanos) {}
+
+    private final SourceConfig.OfSrv config;
+    private final Duration confirmEvery;
+    private final DnsQueries dns;
+    private Map<SrvTarget, Seen> records = Map.of();
+    private Map<Name, Resolved> hosts = Map.of();
+    private long dueNanos;
+
+    SrvSource(SourceConfig.OfSrv config, Duration confirmEvery) {
+        this.config = config;
+        this.confirmEvery = confirmEvery;
+        this.dns = new DnsQueries(config.servers(), config.dns().timeout());
+    }
+
+    @Override
+    public long pauseNanos() {
+        return dueNanos - NanoClock.now();
+    }
+
+    @Override
+    public List<Instance> next() throws IOException {
+        long beganNanos = NanoClock.now();
+        DnsQueries.DnsResponse response = dns.ask(Name.fromString(config.name(), Name.root), Type.SRV);
+        List<Record> answers = response.message().getSection(Section.ANSWER);
+        Map<SrvTarget, Seen> next = new HashMap<>();
+        if (!response.complete() && !answers.isEmpty()) {
+            records.forEach((target, seen) -> next.put(target, new Seen(seen.record(), seen.missed() + 1)));
+            next.values().removeIf(seen -> seen.missed() >= CUT_RESPONSES_TO_REMOVE);
+        }
+        for (Record answer : answers) {
+            // The target "." means that there is no such service (RFC 2782).
+            if (answer instanceof SRVRecord srv && !srv.getTarget().equals(Name.root)) {
+                next.merge(
+                        new SrvTarget(srv.getTarget(), srv.getPort()),
+                        new Seen(srv, 0),
+                        (old, added) -> old.missed() == 0
+                                        && old.record().getPriority()
+                                                < added.record().getPriority()
+                                ? old
+                                : added);
+            }
+        }
+        EndpointSource.requireWithinLimit(next.size());
+        hosts = resolve(next, response.message().getSection(Section.ADDITIONAL));
+        records = next;
+        // A tenth early, so that a TTL of one second shows a change within a second.
+        dueNanos = beganNanos + Math.min(confirmEvery.toNanos(), lifetimeNanos(answers)) / 10 * 9;
+        return instances();
+    }
+
+    private long lifetimeNanos(List<Record> answers) {
+        long ttlNanos = TimeUnit.SECONDS.toNanos(
+                answers.stream().mapToLong(Record::getTTL).min().orElse(0));
+        return Math.max(
+                config.dns().minTtl().toNanos(),
+                Math.min(ttlNanos, config.dns().maxTtl().toNanos()));
+    }
+
+    /** A target keeps its last addresses while its lookup fails. */
+    private Map<Name, Resolved> resolve(Map<SrvTarget, Seen> targets, List<Record> additional) throws IOException {
+        Map<Name, List<Record>> glue = additional.stream()
+                .filter(each -> addressOf(each) != null)
+                .collect(Collectors.groupingBy(Record::getName));
+        Map<Name, Resolved> resolved = new HashMap<>();
+        IOException failure = null;
+        long giveUpNanos = NanoClock.now() + confirmEvery.toNanos();
+        for (Map.Entry<SrvTarget, Seen> target : targets.entrySet()) {
+            Name name = target.getKey().name();
+            Resolved known = resolved.getOrDefault(name, hosts.get(name));
+            try {
+                if (glue.containsKey(name)) {
+                    known = resolved(glue.get(name));
+                } else if (known == null
+                        || (target.getValue().missed() == 0 && NanoClock.now() - known.untilNanos() >= 0)) {
+                    // Each lookup that fails takes its timeouts.
+                    known = failure != null && NanoClock.now() - giveUpNanos >= 0 ? known : lookUp(name);
+                }
+            } catch (IOException e) {
+                failure = new IOException("cannot resolve " + name + ": " + e.getMessage(), e);
+            }
+            if (known != null) {
+                resolved.put(name, known);
+            }
+        }
+        if (failure != null && resolved.isEmpty()) {
+            throw failure;
+        }
+        return resolved;
+    }
+
+    private Resolved lookUp(Name name) throws IOException {
+        NamePolicy.Families families = config.dns().families();
+        List<Record> found = new ArrayList<>();
+        for (int type :
+                families == NamePolicy.Families.IPV6_FIRST ? List.of(Type.AAAA, Type.A) : List.of(Type.A, Type.AAAA)) {
+            if (families == NamePolicy.Families.BOTH || found.stream().allMatch(each -> addressOf(each) == null)) {
+                found.addAll(dns.ask(name, type).message().getSection(Section.ANSWER));
+            }
+        }
+        return resolved(found);
+    }
+
+    private Resolved resolved(List<Record> found) {
+        List<InetAddress> all = found.stream()
+                .map(SrvSource::addressOf)
+                .filter(Objects::nonNull)
+                .toList();
+        List<InetAddress> preferred = all.stream()
+                .filter(address -> switch (config.dns().families()) {
+                    case IPV4_FIRST -> address instanceof Inet4Address;
+                    case IPV6_FIRST -> !(address instanceof Inet4Address);
+                    case BOTH -> true;
+                })
+                .toList();
+        return new Resolved(preferred.isEmpty() ? all : preferred, NanoClock.now() + lifetimeNanos(found));
+    }
+
+    private static @Nullable InetAddress addressOf(Record record) {
+        return record instanceof ARecord a
+                ? a.getAddress()
+                : record instanceof AAAARecord aaaa ? aaaa.getAddress() : null;
+    }
+
+    private List<Instance> instances() throws IOException {
+        List<Integer> priorities = records.values().stream()
+                .map(seen -> seen.record().getPriority())
+                .distinct()
+                .sorted()
+                .toList();
+        List<Instance> all = new ArrayList<>();
+        for (Seen seen : records.values()) {
+            SRVRecord srv = seen.record();
+            int port = Objects.requireNonNullElse(config.port(), srv.getPort());
+            Resolved host = hosts.get(srv.getTarget());
+            InetSocketAddress named = Instance.address(srv.getTarget().toString(true), port);
+            for (InetAddress each : host == null ? List.<InetAddress>of() : host.addresses()) {
+                InetSocketAddress address = Instance.address(each.getHostAddress(), port);
+                if (address != null) {
+                    // Weight 0 means a small share in an SRV record, and none in a pool.
+                    all.add(new Instance(
+                            address,
+                            named != null && named.isUnresolved() ? named.getHostString() : null,
+                            Math.max(1, srv.getWeight()),
+                            "priority-" + srv.getPriority(),
+                            Math.min(priorities.indexOf(srv.getPriority()), PoolSpec.MAX_TIER),
+                            Instance.State.READY));
+                }
+            }
+            EndpointSource.requireWithinLimit(all.size());
+        }
+        return all;
+    }
+}
