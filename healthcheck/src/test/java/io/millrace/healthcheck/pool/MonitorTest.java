@@ -39,6 +39,32 @@ class MonitorTest {
     private final MonitorRig rig = new MonitorRig();
 
     @Test
+    void aDiscoveredTierThatItsRegistryReportsDownOrEmptiesFailsBackAfterTheHoldDown() {
+        MemberPlan primary = rig.member("a0", 0, MonitorRig.check("a0"));
+        MemberPlan backup = rig.member("b0", 1, MonitorRig.check("b0"));
+        MemberPlan down = new MemberPlan(
+                "a0", "zone-0", 0, 1, primary.admin(), null, primary.passOver(), primary.traffic(), true);
+        rig.apply(discovered(primary, backup));
+        rig.runWithTraffic(Duration.ofSeconds(5));
+        for (PoolPlan lost : List.of(discovered(down, backup), discovered(backup))) {
+            rig.apply(lost);
+            rig.runWithTraffic(Duration.ofSeconds(5));
+            assertEquals(1, rig.share(1));
+            rig.apply(discovered(primary, backup));
+            rig.runWithTraffic(Duration.ofSeconds(25));
+            assertEquals(1, rig.share(1));
+            rig.runWithTraffic(Duration.ofSeconds(200));
+            assertEquals(1, rig.share(0));
+        }
+        assertEquals(2, rig.transitions(Kind.FAILOVER).size());
+    }
+
+    private static PoolPlan discovered(MemberPlan... members) {
+        return new PoolPlan(
+                "web", null, MonitorRig.TIERS, Duration.ZERO, null, List.of(members), FirstCheck.AWAIT, true);
+    }
+
+    @Test
     void aZoneThatDiesHandsItsTrafficOverAtOnceAndGetsItBackInSteps() {
         rig.apply(rig.twoZones(10, true));
         rig.runWithTraffic(Duration.ofSeconds(5));

@@ -84,7 +84,7 @@ public final class ConfigSpec {
 
     private ConfigSpec() {}
 
-    static Map<String, Object> required(Key<?> key) {
+    private static Map<String, Object> required(Key<?> key) {
         return Map.of("required", List.of(key.name()));
     }
 

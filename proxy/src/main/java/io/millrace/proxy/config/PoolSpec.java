@@ -183,14 +183,19 @@ public final class PoolSpec {
 
     /** Zones with their endpoints, endpoints, or discovery; never both zones and endpoints. */
     private static Map<String, Object> schemaRules() {
-        Map<String, Object> listedZones = new TreeMap<>(ConfigSpec.required(ZONES));
-        Map<String, Object> eachZone = new TreeMap<>(ConfigSpec.required(ENDPOINTS));
-        eachZone.put("items", ConfigSpec.required(ENDPOINTS));
+        Map<String, Object> listedZones = new TreeMap<>(required(ZONES));
+        Map<String, Object> eachZone = new TreeMap<>(required(ENDPOINTS));
+        eachZone.put("items", required(ENDPOINTS));
         listedZones.put("properties", Map.of(ZONES.name(), eachZone));
-        List<Object> forms = new ArrayList<>(List.of(listedZones, ConfigSpec.required(POOL_ENDPOINTS)));
-        DISCOVERY.forEach(key -> forms.add(ConfigSpec.required(key)));
+        List<Object> forms = new ArrayList<>(List.of(listedZones, required(POOL_ENDPOINTS)));
+        DISCOVERY.forEach(key -> forms.add(required(key)));
         return new TreeMap<>(
                 Map.of("anyOf", forms, "not", Map.of("required", List.of(ZONES.name(), POOL_ENDPOINTS.name()))));
+    }
+
+    /** Not that of {@link ConfigSpec}, whose initialization needs this class to be complete. */
+    private static Map<String, Object> required(Key<?> key) {
+        return Map.of("required", List.of(key.name()));
     }
 
     /** Whether a pool finds endpoints at run time. */

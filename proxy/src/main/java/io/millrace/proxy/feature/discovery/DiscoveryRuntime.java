@@ -57,7 +57,11 @@ final class DiscoveryRuntime {
     record Running(DiscoveredSet set, SourceThread thread, LongAdder changes, LongAdder failures) {}
 
     /** @param listed the endpoints that the configuration lists */
-    private record Active(DiscoveryConfig config, Map<String, Running> pools, int listed) {}
+    private record Active(DiscoveryConfig config, Map<String, Running> pools, int listed) {
+        List<DiscoveredSet> sets() {
+            return pools.values().stream().map(Running::set).toList();
+        }
+    }
 
     private final NodeContext node;
     private final @Nullable SetFiles files;
@@ -164,6 +168,7 @@ final class DiscoveryRuntime {
     private void commit(Active before) {
         missingIn(before, active).forEach(removed -> removed.thread().stop());
         if (files != null) {
+            files.save(active.sets());
             files.prune(active.pools().keySet());
         }
         if (!ticking) {
@@ -212,7 +217,7 @@ final class DiscoveryRuntime {
                 alarms.follow(statuses());
             }
             if (files != null) {
-                files.save(now.pools().values().stream().map(Running::set).toList());
+                files.save(now.sets());
             }
         } catch (RuntimeException | VirtualMachineError | LinkageError bug) {
             LOG.error("discovery: cannot apply a change", bug);

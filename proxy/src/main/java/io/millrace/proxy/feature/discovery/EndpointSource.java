@@ -14,8 +14,9 @@ interface EndpointSource {
     String TOO_MANY = "too many endpoints (expected: at most " + MAX_ENDPOINTS + " in a pool)";
 
     /**
-     * Returns the complete set, or null if it has nothing to report yet. After the first call, a source that watches blocks
-     * until a change or a confirmation, but never without a limit. Returning the same list again saves a comparison.
+     * Returns the complete set, or null if it has nothing to report yet. After the first call, a source that watches
+     * blocks until a change or a confirmation, but never without a limit. Returning the same list again saves a
+     * comparison.
      *
      * @throws IOException with a message for the operator, which holds no secret
      */

@@ -1,0 +1,122 @@
+package io.millrace.proxy.feature.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.config.ViaConfig;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(CleanState.class)
+@ExpectedLog("discovery of pool web")
+class DiscoveredSetTest {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final DiscoveryConfig.PoolDiscovery SETTINGS = new DiscoveryConfig.PoolDiscovery(
+            new SourceConfig.OfKubernetes(null, "prod", "shop", null, NamePolicy.Families.BOTH),
+            Duration.ofSeconds(30),
+            Map.of(),
+            ViaConfig.NONE);
+
+    private final DiscoveredSet set = new DiscoveredSet("web", SETTINGS, List.of(), 0);
+    private boolean serving = true;
+    private int room = 20_000;
+
+    private static Instance at(int port, Instance.State state) {
+        return Instance.of(Instance.address("10.0.0.1", port), 1, "a", state);
+    }
+
+    private static Instance at(int port) {
+        return at(port, Instance.State.READY);
+    }
+
+    private int report(long second, Instance... instances) {
+        set.onReport(List.of(instances), second * SECOND);
+        return set.settle(room, known -> serving);
+    }
+
+    @Test
+    void countsChangesAndIgnoresTheOrderAndDuplicates() {
+        assertThat(report(0, at(2), at(1))).isEqualTo(2);
+        assertThat(report(1, at(1, Instance.State.TERMINATING), at(2), at(1))).isZero();
+        assertThat(report(2, at(2, Instance.State.TERMINATING), at(3))).isEqualTo(3);
+    }
+
+    @Test
+    void onlyAnEndpointThatWasThereBeforeIsKeptAsFailing() {
+        report(0, at(1), at(2));
+        report(1, at(1), at(2, Instance.State.FAILING), at(3, Instance.State.FAILING));
+        assertThat(set.endpoints()).containsExactly(at(1), at(2, Instance.State.FAILING));
+    }
+
+    @Test
+    void largeWeightsAreScaledWithoutReachingZero() {
+        report(0, at(1).withWeight(65_535), at(2), at(3).withWeight(0), at(4).withWeight(32_000));
+        assertThat(set.endpoints()).map(Instance::weight).containsExactly(256, 1, 0, 126);
+    }
+
+    @Test
+    void aSetWithoutAReadyEndpointIsHeldBackWhileTheOldOnesServe() {
+        report(0, at(1), at(2));
+        assertThat(report(10)).isZero();
+        assertThat(report(31, at(1, Instance.State.FAILING), at(2, Instance.State.TERMINATING)))
+                .isZero();
+        assertThat(set.status(31 * SECOND))
+                .returns("held", DiscoveryStatus::state)
+                .returns(true, DiscoveryStatus::stale);
+        serving = false;
+        assertThat(set.settle(room, known -> serving)).isEqualTo(2);
+        assertThat(set.status(31 * SECOND))
+                .returns("ok", DiscoveryStatus::state)
+                .returns(false, DiscoveryStatus::stale);
+    }
+
+    @Test
+    void anOperatorMayDrainAll() {
+        report(0, at(1));
+        assertThat(report(1, at(1, Instance.State.DRAINING))).isOne();
+    }
+
+    @Test
+    void aFailureKeepsTheSetAndAgesItUntilTheNextReport() {
+        assertThat(set.status(0).state()).isEqualTo("waiting");
+        report(0, at(1));
+        report(10, at(1));
+        set.onFailure("broken\nline");
+        assertThat(set.status(40 * SECOND))
+                .returns("failing", DiscoveryStatus::state)
+                .returns(false, DiscoveryStatus::stale);
+        assertThat(set.status(41 * SECOND).stale()).isTrue();
+        assertThat(set.status(41 * SECOND).problem()).doesNotContain("\n");
+        report(50, at(1));
+        assertThat(set.status(50 * SECOND))
+                .isEqualTo(new DiscoveryStatus("web", "kubernetes prod/shop", "ok", false, 1, 0, null));
+    }
+
+    @Test
+    void aSetBeyondALimitLeavesThePreviousOne() {
+        report(0, at(1));
+        report(
+                1,
+                IntStream.rangeClosed(1, 10_001).mapToObj(DiscoveredSetTest::at).toArray(Instance[]::new));
+        assertThat(set.status(0).problem()).isEqualTo(EndpointSource.TOO_MANY);
+        report(
+                2,
+                IntStream.rangeClosed(1, 65)
+                        .mapToObj(port -> Instance.of(at(port).address(), 1, "z" + port, Instance.State.READY))
+                        .toArray(Instance[]::new));
+        assertThat(set.status(0).problem()).startsWith("65 zones");
+        room = 1;
+        report(3, at(1), at(2));
+        assertThat(set.status(0).problem()).contains("in all pools");
+        assertThat(set.endpoints()).containsExactly(at(1));
+        room = 2;
+        assertThat(set.settle(room, known -> true)).isOne();
+    }
+}

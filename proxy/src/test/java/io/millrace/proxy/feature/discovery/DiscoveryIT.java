@@ -1,0 +1,232 @@
+package io.millrace.proxy.feature.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.Background;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.WireResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that follows a file. */
+@ExtendWith(CleanState.class)
+@ExpectedLog({
+    "discovery of pool web",
+    "cannot use the endpoints",
+    "DISCOVERY_STALE",
+    "POOL_EMPTY",
+    "ENDPOINT_",
+    "PANIC",
+    "FAILOVER",
+    "drill test"
+})
+@Tag("lab")
+class DiscoveryIT {
+    private static final String FILE = """
+node: { workers: 1, state-dir: state }
+admin: { bind: 127.0.0.1:0 }
+listeners: [ { name: web, bind: 127.0.0.1:0, protocol: %s, pool: web } ]
+pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
+""";
+    private static final String CHECKED = "health-check: { type: tcp, interval: 100ms, timeout: 10s, fall: 1 }";
+
+    @AutoClose
+    private final RecordingBackend a = RecordingBackend.start(BackendScript.ok("a"));
+
+    @AutoClose
+    private final RecordingBackend b = RecordingBackend.start(BackendScript.ok("b"));
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private AdminNode node;
+
+    DiscoveryIT() throws IOException {}
+
+    private void start(String protocol, String keys) throws Exception {
+        node = AdminNode.start(directory, FILE.formatted(protocol, "web.yaml", keys));
+    }
+
+    private void write(String text) throws IOException {
+        Files.move(
+                Files.writeString(directory.resolve("new"), text + "\n"),
+                directory.resolve("web.yaml"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void list(RecordingBackend... backends) throws IOException {
+        write("endpoints: " + Stream.of(backends).map(RecordingBackend::address).toList());
+    }
+
+    private String admin(String path) {
+        try {
+            return node.get(path).text();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void await(String path, String part) {
+        Await.until(
+                Duration.ofSeconds(60),
+                () -> part + " in " + admin(path),
+                () -> admin(path).contains(part));
+    }
+
+    private void awaitEndpoints(RecordingBackend... backends) {
+        List<String> wanted = Stream.of(backends).map(RecordingBackend::address).toList();
+        Await.until(
+                "the endpoints " + wanted,
+                () -> node.node().inForce().pools().get(0).endpoints().stream()
+                        .map(each -> each.identity().hostAndPort())
+                        .toList()
+                        .equals(wanted));
+    }
+
+    private WireResponse get() throws IOException {
+        try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
+            return client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        }
+    }
+
+    @Test
+    void anEndpointThatStaysKeepsItsConnectionSessionAndOverrideAndOneThatLeavesItsMetricsGo() throws Exception {
+        list(a);
+        start("http", "affinity: { table: { on: source } }");
+        assertThat(get().text()).isEqualTo("a");
+        node.change("/pools/web/endpoints/" + a.address(), "{\"state\": \"draining\"}");
+        list(b, a);
+        awaitEndpoints(b, a);
+        node.change("/reload", "{}");
+        assertThat(get().text()).isEqualTo("a");
+        assertThat(a.connections()).hasSize(1);
+        assertThat(node.json("/pools/web/endpoints/" + a.address()).get("state").asText())
+                .isEqualTo("draining");
+        list(b);
+        awaitEndpoints(b);
+        assertThat(get().text()).isEqualTo("b");
+        assertThat(admin("/metrics")).contains(b.address()).doesNotContain(a.address());
+    }
+
+    @Test
+    void anEmptySetWaitsForTheChecksAndThePoolRecovers() throws Exception {
+        list(a);
+        start("http", CHECKED + ", affinity: { table: { on: source } }");
+        list();
+        await("/events", "DISCOVERY_STALE");
+        assertThat(admin("/status")).contains("reports no ready endpoint");
+        assertThat(admin("/metrics")).contains("millrace_discovery_stale{pool=\"web\"} 1");
+        assertThat(get().text()).isEqualTo("a");
+        a.refuse();
+        awaitEndpoints();
+        await("/events", "DISCOVERY_BACK");
+        assertThat(get().status()).isEqualTo(503);
+        list(b);
+        awaitEndpoints(b);
+        assertThat(get().text()).isEqualTo("b");
+    }
+
+    @Test
+    void aNodeStartsFromItsStoredSetOnlyForTheSameSource() throws Exception {
+        write("endpoints: [ 'localhost:" + a.port() + "' ]");
+        start("http", "");
+        node.close();
+        write("endpoints: [ 10.0");
+        start("http", "");
+        assertThat(get().text()).isEqualTo("a");
+        assertThat(admin("/status")).contains("web.yaml:", "it keeps 1 endpoints");
+        node.close();
+        node = AdminNode.start(directory, FILE.formatted("http", "other.yaml", ""));
+        assertThat(get().status()).isEqualTo(503);
+    }
+
+    @Test
+    void formatVersion1IsReadAndADamagedFileIsIgnored() throws Exception {
+        Path stored =
+                Files.createDirectories(directory.resolve("state/discovery")).resolve("web.json");
+        String text = """
+{"version":1,"pool":"web","source":"file %s","endpoints":[{"address":"%s","hostName":null,"weight":1,"zone":"z","tier":0,"state":"READY"}]}""".formatted(directory.resolve("web.yaml"), a.address());
+        for (String damaged :
+                List.of(text.substring(20), text.replace(":1,\"pool", ":2,\"pool"), text.replace("\"z\"", "null"))) {
+            Files.writeString(stored, damaged);
+            start("http", "");
+            assertThat(get().status()).isEqualTo(503);
+            node.close();
+        }
+        Files.writeString(stored, text);
+        start("http", "");
+        assertThat(get().text()).isEqualTo("a");
+    }
+
+    @Test
+    void aReloadToABrokenSourceKeepsTheEndpointsAndOneWithoutDiscoveryEndsIt() throws Exception {
+        list(a);
+        start("http", "");
+        node.edit(FILE.formatted("http", "typo.yaml", ""));
+        node.change("/reload", "{}");
+        await("/events", "DISCOVERY_STALE");
+        assertThat(get().text()).isEqualTo("a");
+        node.edit(FILE.formatted("http", "", "endpoints: " + b.address()).replaceFirst("discovery: .*?},", ""));
+        node.change("/reload", "{}");
+        await("/events", "DISCOVERY_BACK");
+        assertThat(get().text()).isEqualTo("b");
+        assertThat(admin("/metrics")).doesNotContain("millrace_discovery");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "tcp"})
+    void aClientThatWaitsForADeadEndpointGetsItsReplacement(String protocol) throws Exception {
+        list(a);
+        start(protocol, "connect-retry: { window: 60s }");
+        a.refuse();
+        try (Background background = new Background()) {
+            Future<WireResponse> waiting = background.start(this::get);
+            Await.until(
+                    "a waiting client",
+                    () -> node.node()
+                                    .inForce()
+                                    .pools()
+                                    .get(0)
+                                    .counters()
+                                    .connectsWaiting()
+                                    .get()
+                            == 1);
+            list(b);
+            assertThat(waiting.get(30, TimeUnit.SECONDS).text()).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void drillsAndTheCapacityCheckKnowDiscoveredZones() throws Exception {
+        write("zones: [ { name: one, endpoints: %s }, { name: two, endpoints: %s } ]"
+                .formatted(a.address(), b.address()));
+        start("http", CHECKED + ", endpoint-capacity: 1234/s, zones: [ { name: two, role: backup } ]");
+        assertThat(get().text()).isEqualTo("a");
+        assertThat(admin("/capacity")).contains("1234", "one", "two");
+        node.change("/drills/start", "{\"plan\": \"{ name: test, fail: [ { zone: one } ], duration: 1m }\"}");
+        await("/events", "FAILOVER");
+        assertThat(get().text()).isEqualTo("b");
+    }
+}
