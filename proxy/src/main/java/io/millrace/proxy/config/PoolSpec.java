@@ -186,7 +186,7 @@ public final class PoolSpec {
         Map<String, Object> listedZones = new TreeMap<>(required(ZONES));
         Map<String, Object> eachZone = new TreeMap<>(required(ENDPOINTS));
         eachZone.put("items", required(ENDPOINTS));
-        listedZones.put("properties", Map.of(ZONES.name(), eachZone));
+        listedZones.put("allOf", List.of(Map.of("properties", Map.of(ZONES.name(), eachZone))));
         List<Object> forms = new ArrayList<>(List.of(listedZones, required(POOL_ENDPOINTS)));
         DISCOVERY.forEach(key -> forms.add(required(key)));
         return new TreeMap<>(

@@ -67,7 +67,9 @@ final class AcmeStatusMember extends StatusMember<AcmeStatusMember.AcmeReport> {
             problems.add(ProblemReport.of(
                     "acme store",
                     ProblemReport.Severity.WARNING,
-                    "acme: " + report.storeProblem() + "; a restart would lose new certificates"));
+                    "acme: " + report.storeProblem()
+                            + "; a restart or upgrade would lose new certificates, and in its first hour the node"
+                            + " orders only with ctl certificates --renew"));
         }
         report.certificates().stream()
                 .filter(each -> !each.state().equals(CertificateReport.OK))

@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,7 +86,11 @@ final class CertificateManager {
     private final AtomicReference<@Nullable Presented> presented = new AtomicReference<>();
 
     private AcmeCa authority;
-    private long unstoredFromMillis;
+    private final long unstoredFromMillis;
+
+    /** The names that an operator has asked for, which need not wait for that time. */
+    private final Set<String> requested = new HashSet<>();
+
     private long ableSinceMillis;
     private Set<Challenge> answered = Set.of();
     /** The attempt that this node has written, until its order has ended. */
@@ -129,7 +134,7 @@ final class CertificateManager {
      */
     void renew(String name, long nowMillis) {
         table.change(name, renewal -> renewal.hurried(host.nodeName(), nowMillis));
-        unstoredFromMillis = nowMillis;
+        requested.add(name);
     }
 
     void turn(long nowMillis) {
@@ -142,8 +147,7 @@ final class CertificateManager {
         neededSinceMillis.keySet().retainAll(table.needed().keySet());
         table.needed().keySet().forEach(name -> neededSinceMillis.putIfAbsent(name, nowMillis));
         table.flush();
-        boolean able =
-                host.serving() && table.owned() && (table.storeProblem() == null || nowMillis >= unstoredFromMillis);
+        boolean able = host.serving() && table.owned() && (mayOrderAll(nowMillis) || !requested.isEmpty());
         if (!able) {
             ableSinceMillis = nowMillis;
         }
@@ -159,15 +163,19 @@ final class CertificateManager {
         publish(able, own, sameCa.values());
     }
 
+    private boolean mayOrderAll(long nowMillis) {
+        return table.storeProblem() == null || nowMillis >= unstoredFromMillis;
+    }
+
     private boolean awaitsPeer(String name, long nowMillis) {
         Long sinceMillis = neededSinceMillis.get(name);
         return sinceMillis != null && nowMillis - sinceMillis < TRANSFER_WAIT_MILLIS;
     }
 
     private void beginNext(OrderQueue queue, long nowMillis) {
-
         List<Renewal> renewals = table.renewals().stream()
                 .filter(each -> !awaitsPeer(each.name(), nowMillis))
+                .filter(each -> mayOrderAll(nowMillis) || requested.contains(each.name()))
                 .toList();
         Renewal due = queue.next(renewals.stream(), each -> each.dueMillis(nowMillis), nowMillis);
         if (due != null) {
@@ -192,6 +200,7 @@ final class CertificateManager {
             host.wake();
             return;
         }
+        requested.remove(name);
         LOG.info("acme: ordering a certificate for {}", name);
         KeyedChain old = state.certificate();
         AcmeCa.OrderRequest order = new AcmeCa.OrderRequest(

@@ -283,7 +283,8 @@ class CertificateManagerTest {
     }
 
     @Test
-    void anOperatorCanOrderOnANodeThatCannotWrite() throws IOException {
+    void anOperatorCanOrderOneNameOnANodeThatCannotWrite() throws IOException {
+        cluster.names = Set.of("a.test", "b.test");
         obstructWrites();
         SimulatedCluster.SimulatedNode node = cluster.start("one");
         cluster.after(NOW);
