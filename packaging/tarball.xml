@@ -50,6 +50,7 @@
         <include>examples/*.yml</include>
         <include>examples/*.json</include>
         <include>examples/errors/*</include>
+        <include>examples/kubernetes/*</include>
         <include>examples/site/assets/*</include>
       </includes>
       <fileMode>0644</fileMode>
