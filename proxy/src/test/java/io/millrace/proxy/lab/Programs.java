@@ -12,6 +12,9 @@ final class Programs {
     private static final String DIRECTORIES =
             System.getenv("PATH") + File.pathSeparator + "/usr/sbin" + File.pathSeparator + "/sbin";
 
+    private static final Path CI_CACHE =
+            Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"), "millrace-ci");
+
     private Programs() {}
 
     static String nginx() {
@@ -60,8 +63,7 @@ final class Programs {
 
     /** Also looks where .ci/common unpacks it, and first, because the system's may be too old. */
     static String pebble() {
-        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
-        Path unpacked = Path.of(cache, "millrace-ci/pebble/usr/bin/pebble");
+        Path unpacked = CI_CACHE.resolve("pebble/usr/bin/pebble");
         return Files.isExecutable(unpacked) ? unpacked.toString() : find("pebble", "pebble, 2.6 or later");
     }
 
@@ -84,6 +86,28 @@ final class Programs {
     /** Skips the test if the program is missing, because Debian has no package of it. */
     static String oauth2Proxy() {
         return search("oauth2-proxy").orElseGet(() -> Assumptions.abort("oauth2-proxy is not on the PATH"));
+    }
+
+    static String etcd() {
+        return fromConda("etcd", "etcd");
+    }
+
+    static String kubeApiserver() {
+        return fromConda("kube-apiserver", "kubernetes-server");
+    }
+
+    static String consul() {
+        return fromConda("consul", "consul");
+    }
+
+    /** Also looks where .ci/common installs it. Skips the test if the program is missing. */
+    private static String fromConda(String name, String condaPackage) {
+        Path installed = CI_CACHE.resolve(condaPackage).resolve("bin").resolve(name);
+        return Files.isExecutable(installed)
+                ? installed.toString()
+                : search(name)
+                        .orElseGet(() -> Assumptions.abort(name + " is not on the PATH (expected: conda-forge's "
+                                + condaPackage + ", which .ci/run installs with micromamba)"));
     }
 
     private static String find(String name, String debianPackage) {

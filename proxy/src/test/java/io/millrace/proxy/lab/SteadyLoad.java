@@ -1,5 +1,7 @@
 package io.millrace.proxy.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * A few clients that send one request after the other, each over a connection that it keeps, until this is closed; and what
@@ -28,24 +31,32 @@ final class SteadyLoad implements AutoCloseable {
     private final InetSocketAddress target;
     private final String request;
     private final int expectedStatus;
+    private final int pauseMillis;
     private final List<Thread> clients = new ArrayList<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong answers = new AtomicLong();
+    private final AtomicLongArray answersByClient = new AtomicLongArray(CLIENTS);
     private volatile String servedBy = "nobody";
     private volatile boolean over;
 
     SteadyLoad(InetSocketAddress target, String request, int expectedStatus) {
+        this(target, request, expectedStatus, PAUSE_MILLIS);
+    }
+
+    SteadyLoad(InetSocketAddress target, String request, int expectedStatus, int pauseMillis) {
+        this.pauseMillis = pauseMillis;
         this.target = target;
         this.request = request;
         this.expectedStatus = expectedStatus;
         for (int i = 0; i < CLIENTS; i++) {
-            Thread client = new Thread(this::run, "steady load " + i);
+            int index = i;
+            Thread client = new Thread(() -> run(index), "steady load " + i);
             clients.add(client);
             client.start();
         }
     }
 
-    private void run() {
+    private void run(int index) {
         try (RawClient client = RawClient.connect(target)) {
             while (!over) {
                 WireResponse response = client.exchange(request);
@@ -55,7 +66,8 @@ final class SteadyLoad implements AutoCloseable {
                 }
                 servedBy = response.fields().one("x-served-by");
                 answers.incrementAndGet();
-                SoakClient.pause(PAUSE_MILLIS);
+                answersByClient.incrementAndGet(index);
+                SoakClient.pause(pauseMillis);
             }
         } catch (IOException | AssertionError e) {
             failures.add(e.toString());
@@ -69,6 +81,19 @@ final class SteadyLoad implements AutoCloseable {
                 PATIENCE,
                 () -> "answer " + goal + ", failed so far: " + failures,
                 () -> answers.get() >= goal || !failures.isEmpty());
+    }
+
+    /** Waits until every client has finished the request that it has open, and a further one. Fails if any has failed. */
+    void awaitEveryClient() {
+        for (int i = 0; i < CLIENTS; i++) {
+            int index = i;
+            long goal = answersByClient.get(index) + 2;
+            Await.until(
+                    PATIENCE,
+                    () -> "responses for client " + index,
+                    () -> answersByClient.get(index) >= goal || !failures.isEmpty());
+        }
+        assertThat(failures).as("failed requests").isEmpty();
     }
 
     void awaitServedBy(String name) {
