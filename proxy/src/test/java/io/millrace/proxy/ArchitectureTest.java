@@ -47,10 +47,10 @@ class ArchitectureTest {
             node.admin node.reload node
             feature
             control control.client control.admin control.report control.decision
-            traffic.upgrade traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h2 traffic.accesslog
+            traffic.upgrade traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream
-            net.egress net.proxyprotocol net.tls net.bandwidth net.socket net.transfer net.loop
+            net.egress net.proxyprotocol net.quic net.tls net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.trace
             config""".split("\\s+"));
 
@@ -66,7 +66,9 @@ class ArchitectureTest {
         ROOT + "backend.health..",
         ROOT + "backend.name..",
         ROOT + "net.tls..",
+        ROOT + "net.quic..",
         ROOT + "traffic.h2..",
+        ROOT + "traffic.h3..",
         ROOT + "control.admin..",
         ROOT + "node.admin.."
     };

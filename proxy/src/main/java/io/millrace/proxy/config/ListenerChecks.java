@@ -51,7 +51,12 @@ final class ListenerChecks {
             Protocol protocol = listener.value().of(ListenerSpec.PROTOCOL);
             Map<InetSocketAddress, Map<InetSocketAddress, Spot>> others =
                     protocol == Protocol.UDP ? boundForDatagrams : bound;
-            CrossChecks.present(listener.value().items(ListenerSpec.BIND)).forEach(bind -> checkBind(bind, others));
+            for (Located<InetSocketAddress> bind :
+                    CrossChecks.present(listener.value().items(ListenerSpec.BIND))) {
+                if (checkBind(bind, others) && protocol == Protocol.HTTPS && Http3Spec.enabled(listener.value())) {
+                    checkBind(bind, boundForDatagrams);
+                }
+            }
             PolicySpec.listenerPools(listener.value()).forEach(this::checkPool);
             checkRoutes(listener, CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)));
             if (protocol != null) {
@@ -151,6 +156,7 @@ final class ListenerChecks {
         }
         poolsOf(listener.value()).forEach(pool -> checkAffinity(pool, protocol));
         udp.check(listener.value(), protocol);
+        Http3Spec.check(listener.value(), protocol, reading);
         tls.check(listener, protocol, CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)));
     }
 

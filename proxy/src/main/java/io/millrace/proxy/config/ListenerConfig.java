@@ -50,7 +50,8 @@ public record ListenerConfig(
         TcpKeepalive keepalive,
         Policies policies,
         SocketFileConfig socketFile,
-        BandwidthGroupConfig bandwidthGroup) {
+        BandwidthGroupConfig bandwidthGroup,
+        boolean http3) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
@@ -108,6 +109,7 @@ public record ListenerConfig(
                 keepalive,
                 Policies.NONE,
                 SocketFileConfig.DEFAULT,
-                null);
+                null,
+                false);
     }
 }

@@ -77,8 +77,8 @@ public final class ListenerSpec {
             "Log one line per HTTP request, layer-4 connection or UDP flow");
 
     /** What means nothing where no HTTP is read. */
-    static final List<Key<?>> HTTP_ONLY =
-            PolicySpec.withListenerKeys(RouteSpec.PATH_FORM, TIMEOUTS, FORWARDED, UNDERSCORE_NAMES, HTTP2);
+    static final List<Key<?>> HTTP_ONLY = PolicySpec.withListenerKeys(
+            RouteSpec.PATH_FORM, TIMEOUTS, FORWARDED, UNDERSCORE_NAMES, HTTP2, Http3Spec.KEY);
 
     /** What means nothing where there are no connections. */
     static final List<Key<?>> CONNECTIONS_ONLY =
@@ -102,6 +102,7 @@ public final class ListenerSpec {
                     UNDERSCORE_NAMES,
                     TLS,
                     HTTP2,
+                    Http3Spec.KEY,
                     PROXY_PROTOCOL,
                     TcpKeepaliveSpec.OF_LISTENER,
                     UDP,
@@ -175,6 +176,7 @@ public final class ListenerSpec {
                 TcpKeepaliveSpec.build(listener.of(TcpKeepaliveSpec.OF_LISTENER)),
                 PolicySpec.listenerPolicies(listener),
                 UnixSocketSpec.build(listener),
-                BandwidthGroupSpec.build(root, listener));
+                BandwidthGroupSpec.build(root, listener),
+                Http3Spec.enabled(listener));
     }
 }

@@ -21,8 +21,7 @@ final class TlsSpec {
 
     static final Key<FileRef> CERTIFICATE =
             Key.required("certificate", new FileType(), "Certificate and chain, in any order, as PEM or PKCS#12");
-    private static final Key<FileRef> OCSP =
-            Key.optional("ocsp", new FileType(), "none", "OCSP response to staple, as DER");
+    static final Key<FileRef> OCSP = Key.optional("ocsp", new FileType(), "none", "OCSP response to staple, as DER");
     private static final Section CERTIFICATE_FILES =
             new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, OCSP));
 
@@ -72,7 +71,7 @@ final class TlsSpec {
             Scalars.duration("1m", "7d"),
             "12h",
             "How long a key issues tickets. It decrypts them for twice as long");
-    private static final Key<Values> TICKETS = new Key<>(
+    static final Key<Values> TICKETS = new Key<>(
             "tickets",
             new OffOr(new Section(List.of(ROTATION))),
             false,

@@ -45,7 +45,7 @@ final class LifecycleLog {
         sockets.forEach(socket -> LOG.info(
                 "listener {} ({}) on {}",
                 socket.owner().name(),
-                Changes.lowerCase(socket.owner().protocol()),
+                socket.quic() ? "http3" : Changes.lowerCase(socket.owner().protocol()),
                 socket));
         config.pools().forEach(pool -> LOG.info(Changes.describe(pool)));
     }

@@ -7,6 +7,7 @@ import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.http.Http3Counters;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.listener.Listener;
@@ -30,6 +31,9 @@ final class ListenerMeters {
         if (listener.protocol().speaksHttp()) {
             addRequests(meters, listener);
             addHttp2(meters, listener);
+            if (listener.protocol() == Protocol.HTTPS) {
+                addHttp3(meters, listener);
+            }
         } else {
             addConnectionFailures(meters, listener);
         }
@@ -145,6 +149,33 @@ final class ListenerMeters {
                         "HTTP/2 connections closed by flood protection",
                         tags.and("kind", label(kind)),
                         count));
+    }
+
+    private static void addHttp3(Registration meters, Listener listener) {
+        Tags tags = Tags.of("listener", listener.name());
+        Http3Counters http3 = listener.httpCounters().http3();
+        meters.counter("millrace.http3.connections", "HTTP/3 client connections", tags, http3.connections());
+        meters.counter(
+                "millrace.http3.streams.malformed",
+                "HTTP/3 streams reset because of a client's protocol error",
+                tags,
+                http3.malformed());
+        meters.counter(
+                "millrace.http3.connections.broken",
+                "HTTP/3 connections closed because of a client's protocol error",
+                tags,
+                http3.broken());
+        meters.counter("millrace.http3.floods", "HTTP/3 connections closed by flood protection", tags, http3.floods());
+        meters.counter(
+                "millrace.quic.retries",
+                "Retry packets sent to make a client prove its address",
+                tags,
+                http3.retries());
+        meters.counter(
+                "millrace.quic.datagrams.dropped",
+                "Datagrams that belong to no QUIC connection and cannot open one",
+                tags,
+                http3.dropped());
     }
 
     private static void addFlows(Registration meters, Listener listener) {

@@ -93,7 +93,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
                 limits.bufferBytes(),
                 limits.minBodyRate(),
                 timeouts.tunnelDrain().toNanos(),
-                http2(listener.http2()),
+                listener.http2().enabled() ? streamLimits(listener.http2()) : null,
+                listener.http3() ? streamLimits(listener.http2()) : null,
                 told.logOrNull(listener),
                 tracingOrNull(listener));
     }
@@ -112,10 +113,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
                 .orElse(null);
     }
 
-    private static Http2Settings http2(Http2Config config) {
-        if (!config.enabled()) {
-            return null;
-        }
+    private static Http2Settings streamLimits(Http2Config config) {
         long maxAgeNanos = config.maxAge() == null ? 0 : config.maxAge().toNanos();
         return new Http2Settings(config.maxStreams(), config.windowBytes(), config.maxRequests(), maxAgeNanos);
     }

@@ -79,9 +79,13 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     private static final String TAKEN = "listening-sockets-taken";
 
+    /** For port 0, the system chooses a TCP port whose UDP twin may be in use. */
+    private static final int HTTP3_PORT_ATTEMPTS = 3;
+
     private final Workers workers;
     private final Inheritance inheritance;
     private final FlowTransfer flows;
+    private final NodeQuic quic;
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
@@ -99,6 +103,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             Inheritance inheritance) {
         this.inheritance = inheritance;
         this.flows = new FlowTransfer(workers, this::sockets, inheritance);
+        this.quic = new NodeQuic(workers, inheritance);
         this.workers = workers;
         this.httpWorkers = workers.all().stream().map(HttpWorker::new).toList();
         this.admission = admission;
@@ -109,10 +114,30 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     @Override
     public Prepared<Map<String, Listener>> prepare(Config next) throws ConfigChangeException {
         SocketPreflight.check(next, workers.all().get(0).transport());
+        boolean anyPort = next.listeners().stream()
+                .filter(ListenerConfig::http3)
+                .flatMap(listener -> listener.binds().stream())
+                .anyMatch(bind -> bind.getPort() == 0);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return bindAll(next);
+            } catch (BindException e) {
+                if (!anyPort || attempt == HTTP3_PORT_ATTEMPTS) {
+                    throw new ConfigChangeException(e.getMessage());
+                }
+            }
+        }
+    }
+
+    private Prepared<Map<String, Listener>> bindAll(Config next) throws BindException {
         Map<String, Listener> nextListeners = new LinkedHashMap<>();
         Map<BindKey, Binding> nextBindings = new LinkedHashMap<>();
         List<BoundSocket> opened = new ArrayList<>();
-        Runnable abort = () -> opened.forEach(BoundSocket::close);
+        NodeQuic.Change quicChange = quic.new Change();
+        Runnable abort = () -> {
+            opened.forEach(BoundSocket::close);
+            quicChange.abort();
+        };
         try {
             for (ListenerConfig config : next.listeners()) {
                 Listener owner = listenerFor(config);
@@ -127,13 +152,29 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                     BoundSocket socket =
                             kept == null ? open(key, owner, config, next.virtualAddresses(), opened) : kept.socket();
                     nextBindings.put(key, new Binding(socket, owner, config, null));
+                    if (NodeQuic.serves(config)) {
+                        quicChange.bind(
+                                socket,
+                                owner,
+                                holds(true, socket.bound().getPort(), opened),
+                                next.virtualAddresses().isVirtual(key.address().getAddress()));
+                    }
                 }
             }
         } catch (BindException e) {
             abort.run();
-            throw new ConfigChangeException(e.getMessage());
+            throw e;
         }
-        return new Prepared<>(nextListeners, () -> commit(nextListeners, nextBindings), abort);
+        return new Prepared<>(
+                nextListeners,
+                () -> {
+                    commit(nextListeners, nextBindings);
+                    Set<Listener> reduced = quicChange.commit(next);
+                    if (!reduced.isEmpty()) {
+                        drain(connection -> connection.overQuic() && reduced.contains(connection.owner()));
+                    }
+                },
+                abort);
     }
 
     private Listener listenerFor(ListenerConfig config) {
@@ -146,15 +187,20 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private BoundSocket open(
             BindKey key, Listener owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
             throws BindException {
-        boolean portIsOurs = Stream.concat(sockets().stream(), opened.stream())
-                .anyMatch(socket -> socket.datagrams() == key.datagrams()
-                        && socket.configured().getPort() == key.address().getPort());
+        int port = key.address().getPort();
+        boolean portIsOurs = holds(key.datagrams(), port, opened) || (key.datagrams() && quic.holds(port));
         boolean virtual = ha.isVirtual(key.address().getAddress());
         BoundSocket socket =
                 BoundSocket.open(workers, key.text(), key.address(), portIsOurs, virtual, owner, inheritance);
         opened.add(socket);
         socket.keepAlive(config.keepalive());
         return socket;
+    }
+
+    private boolean holds(boolean datagrams, int port, List<BoundSocket> opened) {
+        return Stream.concat(sockets().stream(), opened.stream())
+                .anyMatch(socket ->
+                        socket.datagrams() == datagrams && socket.configured().getPort() == port);
     }
 
     /** Keeps an open socket unless it has lost its file. */
@@ -247,7 +293,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     List<BoundSocket> sockets() {
-        return bindings.values().stream().map(Binding::socket).toList();
+        return Stream.concat(bindings.values().stream().map(Binding::socket), quic.sockets())
+                .toList();
     }
 
     /** The bound addresses of a listener; empty for an unknown one. */
@@ -264,12 +311,13 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         for (BoundSocket socket : moving) {
             socket.offer(successor);
         }
+        quic.offer(successor);
     }
 
     @Override
     public void reply(TransferSink predecessor) throws IOException {
         predecessor.send(TransferMessage.of(TAKEN, out -> {
-            out.writeInt(bindings.size());
+            out.writeInt(sockets().size());
             for (BoundSocket socket : sockets()) {
                 out.writeUTF(socket.key());
             }
@@ -312,7 +360,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     @Override
     public void release(TransferSink successor) {
         moving.forEach(BoundSocket::leaveFile);
-        sockets().forEach(BoundSocket::close);
+        // QUIC connections send through their sockets until they have drained.
+        for (BoundSocket socket : sockets()) {
+            if (!socket.quic()) {
+                socket.close();
+            } else if (!moving.contains(socket)) {
+                socket.shut();
+            }
+        }
     }
 
     /** Stops accepting, and asks every connection to close after its current work. */
@@ -325,7 +380,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     @Override
     public void close() {
         workers.onEach(worker -> worker.connections().forEach(DownstreamConnection::abort));
-        sockets().forEach(BoundSocket::close);
+        bindings.values().forEach(binding -> binding.socket().close());
+        quic.close();
         flows.close();
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.proxy.config.PolicyKey.Phase;
 import io.millrace.proxy.config.PolicySpec;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.traffic.policy.AltSvc;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Hsts;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
@@ -88,6 +89,9 @@ final class PlanCompiler {
                     && listener.tls() != null
                     && listener.tls().hsts() != null) {
                 plan.filterResponses(new Hsts(listener.tls().hsts()));
+            }
+            if (phase == Phase.RESPONSE && NodeQuic.serves(listener)) {
+                plan.filterResponses(new AltSvc());
             }
             List<PolicyKey<?, ?>> types = PolicySpec.TYPES.stream()
                     .filter(type -> type.phase() == phase)

@@ -42,6 +42,10 @@ public abstract class DownstreamConnection implements MemoryHolder {
     /** A successor serves: sends the client there if that loses no request, and shortens nothing else. Called repeatedly. */
     public void drainForUpgrade() {}
 
+    public boolean overQuic() {
+        return false;
+    }
+
     /** Ends the connection now. */
     public abstract void abort();
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>Threading: that worker. Limits: see {@link #bound}. Errors: no method throws for what the network does; it is told to the
  * {@link SocketHandler}, in a later turn unless the method says otherwise.
  */
-public abstract class TcpSocket {
+public abstract class TcpSocket implements Carrier {
 
     /*
      *   accepted ──begin──┐
@@ -93,8 +93,10 @@ public abstract class TcpSocket {
     /** Registers an accepted socket with its worker's loop. Returns false when that fails: the socket is closed, without an event. */
     public abstract boolean begin(boolean reading);
 
+    @Override
     public abstract InetSocketAddress remoteAddress();
 
+    @Override
     public abstract InetSocketAddress localAddress();
 
     /** What the kernel has counted so far; takes a system call. */
@@ -189,11 +191,13 @@ public abstract class TcpSocket {
     // ---- bandwidth limits -----------------------------------------------------------------------------------------
 
     /** Whether bytes wait for a bandwidth limit now, in either direction. Neither peer is to blame for that. */
+    @Override
     public boolean throttled() {
         return false;
     }
 
     /** How long it has been {@link #throttled} in all, by the worker's coarse clock. */
+    @Override
     public long throttledNanos() {
         return 0;
     }

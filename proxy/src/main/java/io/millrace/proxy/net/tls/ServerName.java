@@ -26,10 +26,11 @@ final class ServerName {
 
     /** The name in lower case; empty for an address in its usual form; null where it is neither. */
     static String normalOrNull(HelloBytes bytes) {
-        if (bytes.remaining() > MAX_LENGTH + 1) {
-            return null;
-        }
-        String sent = bytes.latin1().toLowerCase(Locale.ROOT);
+        return bytes.remaining() > MAX_LENGTH + 1 ? null : normalOrNull(bytes.latin1());
+    }
+
+    static String normalOrNull(String text) {
+        String sent = text.toLowerCase(Locale.ROOT);
         if (IpLiteral.parseOrNull(withoutBrackets(sent)) != null) {
             return "";
         }

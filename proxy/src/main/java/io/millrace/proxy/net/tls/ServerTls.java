@@ -38,6 +38,9 @@ public final class ServerTls {
 
     private volatile ManagedCertificates challenges;
 
+    /** Null until a QUIC client arrives. */
+    private volatile QuicContext quic;
+
     /**
      * What a listener's TLS is made from.
      *
@@ -108,6 +111,31 @@ public final class ServerTls {
     private void spreadTickets() {
         material.contexts().forEach(this::giveTicketKeys);
         managed.all().values().forEach(this::giveTicketKeys);
+        if (quic != null && tickets != null) {
+            quic.ticketKeys(tickets.keys().keys());
+        }
+    }
+
+    QuicContext quic() {
+        QuicContext known = quic;
+        return known == null ? openQuic() : known;
+    }
+
+    private synchronized QuicContext openQuic() {
+        if (quic == null) {
+            QuicContext made = new QuicContext(plan.config(), material.trustOrNull());
+            if (tickets != null) {
+                made.ticketKeys(tickets.keys().keys());
+            }
+            quic = made;
+        }
+        return quic;
+    }
+
+    /** The certificate that {@link #newEngineOrNull} would use. */
+    Identity identityOrNull(String serverNameOrNull, Set<EcCurve> ecdsa) {
+        ServerContext context = choiceOrNull(material, serverNameOrNull, ecdsa);
+        return context == null ? null : context.identity();
     }
 
     private void giveTicketKeys(ServerContext context) {
@@ -294,6 +322,7 @@ public final class ServerTls {
         next.contexts().forEach(this::giveTicketKeys);
         material = next;
         if (otherClients) {
+            quic = null;
             managed.all().forEach((name, old) -> {
                 try {
                     manage(

@@ -23,6 +23,7 @@ public final class AccessRecord {
         HTTP_1_0("HTTP/1.0"),
         HTTP_1_1("HTTP/1.1"),
         HTTP_2("HTTP/2.0"),
+        HTTP_3("HTTP/3.0"),
         TCP("tcp"),
         UDP("udp");
 
@@ -34,6 +35,11 @@ public final class AccessRecord {
 
         byte[] word() {
             return word;
+        }
+
+        /** Whether one connection carries several requests at once. */
+        public boolean multiplexed() {
+            return this == HTTP_2 || this == HTTP_3;
         }
 
         boolean http() {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Time: nanoseconds of a monotonic clock, as arguments. Threading: the connection's worker.
  */
-final class FloodGuard {
+public final class FloodGuard {
 
     static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -21,7 +21,7 @@ final class FloodGuard {
     private long windowStartNanos;
 
     /** @param streamsAtOnce that the peer may have open */
-    FloodGuard(int streamsAtOnce, long nowNanos) {
+    public FloodGuard(int streamsAtOnce, long nowNanos) {
         this.streamsAtOnce = streamsAtOnce;
         windowStartNanos = nowNanos;
     }
@@ -32,7 +32,7 @@ final class FloodGuard {
     }
 
     /** Both sides of a stream have said all that they had to. */
-    void served() {
+    public void served() {
         servedStreams++;
     }
 
@@ -43,7 +43,7 @@ final class FloodGuard {
         }
     }
 
-    boolean tryCount(Flood kind, long nowNanos) {
+    public boolean tryCount(Flood kind, long nowNanos) {
         if (nowNanos - windowStartNanos >= WINDOW_NANOS) {
             windowStartNanos = nowNanos;
             usefulFrames = 0;

@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
  * <p>Threading: the connection's worker. Limits: what it holds to be sent is what was given to {@link #sendData} while it was {@link
  * #writable}; what it received is bounded by its window, which opens only with {@link #consumed}.
  */
-public abstract class Http2Stream {
+public abstract class Http2Stream implements FramedStream {
 
     /*
      *   idle ──begin──> OPEN ──END_STREAM of one side──> HALF CLOSED ──END_STREAM of the other──> CLOSED
@@ -80,31 +80,37 @@ public abstract class Http2Stream {
     }
 
     /** Whether it is carried by a connection, and neither both sides have sent all nor one has reset it. */
+    @Override
     public final boolean open() {
         return connection != null;
     }
 
     /** Whether the peer has sent all. */
+    @Override
     public final boolean remoteEnded() {
         return remoteEnded;
     }
 
     /** Whether all of this side is said, though some of it may wait to be sent. */
+    @Override
     public final boolean localEnded() {
         return localEnded || endQueued;
     }
 
     /** Whether something waits for the peer to open a window. */
+    @Override
     public final boolean hasUnsent() {
         return unsent != null || endQueued;
     }
 
     /** Whether data waits for a window or the socket, here or at its source. */
+    @Override
     public final boolean waitsToSend() {
         return hasUnsent() || awaitsRoom;
     }
 
     /** What the windows of the stream and its connection allow now. */
+    @Override
     public final int sendWindowBytes() {
         return connection == null
                 ? 0
@@ -112,11 +118,13 @@ public abstract class Http2Stream {
     }
 
     /** Bytes that wait for room. */
+    @Override
     public final int unsentBytes() {
         return unsent == null ? 0 : unsent.readableBytes();
     }
 
     /** Adds what waits to be sent to the current part of {@code footprint}; a backlog of the connection blocks it too. */
+    @Override
     public final void measureUnsent(Footprint footprint) {
         footprint.addQueued(unsent);
         footprint.add(trailersQueued == null ? 0 : trailersQueued.length);
@@ -139,21 +147,25 @@ public abstract class Http2Stream {
      * Sends the next {@code bytes} of {@code source}, which remains the caller's. What the windows or the socket do not take now is
      * copied and waits.
      */
+    @Override
     public final void sendData(ByteBuf source, int bytes) {
         connection.output.sendData(this, source, bytes);
     }
 
     /** Ends this side, behind all that waits. {@code trailers} are whole lines; null for none. */
+    @Override
     public final void sendEnd(byte[] trailers, int trailersLength) {
         connection.output.sendEnd(this, trailers, trailersLength);
     }
 
     /** Whether more may be sent; if not, {@link #onWritable} follows. */
+    @Override
     public final boolean writable() {
         return connection != null && connection.output.writable(this);
     }
 
     /** Lets what was written leave, at the end of the worker's present turn. */
+    @Override
     public final void flush() {
         if (connection != null) {
             connection.output.flushLater();
@@ -161,23 +173,15 @@ public abstract class Http2Stream {
     }
 
     /** Received bytes are no longer held: the peer may send as many anew. */
+    @Override
     public final void consumed(int bytes) {
         if (connection != null && !remoteEnded) {
             connection.openWindow(this, bytes);
         }
     }
 
-    /**
-     * Ends the stream at once in both directions; nothing is told to it. Harmless when it has ended.
-     *
-     * <p>Counts against the peer, unless this side has failed, or has said all that it had to (NO_ERROR).
-     */
-    public final void reset(ErrorCode code) {
-        reset(code, code != ErrorCode.INTERNAL_ERROR && code != ErrorCode.NO_ERROR);
-    }
-
-    /** As {@link #reset(ErrorCode)}. @param provoked whether it counts against the peer */
-    final void reset(ErrorCode code, boolean provoked) {
+    @Override
+    public final void reset(ErrorCode code, boolean provoked) {
         if (connection != null) {
             connection.resetStream(this, code, provoked);
         }

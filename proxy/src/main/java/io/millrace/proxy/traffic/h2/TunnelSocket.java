@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.h2;
 
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.Carrier;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -18,8 +19,8 @@ import java.net.InetSocketAddress;
 public final class TunnelSocket extends TcpSocket {
 
     private final Worker worker;
-    private final TcpSocket carrier;
-    private Http2Stream stream;
+    private final Carrier carrier;
+    private FramedStream stream;
     private ByteBuf held;
     private int owedBytes;
     private boolean reading;
@@ -31,7 +32,7 @@ public final class TunnelSocket extends TcpSocket {
     private boolean closed;
 
     /** @param carrier the socket of the connection, for its addresses */
-    public TunnelSocket(Worker worker, TcpSocket carrier, Http2Stream stream) {
+    public TunnelSocket(Worker worker, Carrier carrier, FramedStream stream) {
         this.worker = worker;
         this.carrier = carrier;
         this.stream = stream;
@@ -295,7 +296,7 @@ public final class TunnelSocket extends TcpSocket {
             held.release();
             held = null;
         }
-        Http2Stream left = stream;
+        FramedStream left = stream;
         stream = null;
         if (left != null && left.open() && !(left.localEnded() && left.remoteEnded())) {
             left.reset(code, false);

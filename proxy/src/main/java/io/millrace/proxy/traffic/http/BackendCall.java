@@ -6,7 +6,6 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
@@ -209,7 +208,9 @@ final class BackendCall {
     /** Takes an idle connection to the pool that belongs to this client; null if there is none. */
     @Nullable
     PrivateUpstream takePrivateOrNull() {
-        return downstream.privateUpstreams().take(pool(), logsIn(), downstream.spoken() == AccessRecord.Spoken.HTTP_2);
+        return downstream
+                .privateUpstreams()
+                .take(pool(), logsIn(), downstream.spoken().multiplexed());
     }
 
     /** Whether the request asks for an upgrade that only HTTP/1.1 can express. */

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.net.loop.ConnectionOwner;
+import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -10,6 +11,7 @@ import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
@@ -75,6 +77,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     /** The heap of a connection with its exchange and client, without its socket. */
     private static final int OBJECT_BYTES = 1280;
 
+    final TcpSocket socket;
     private final Http1ServerStream stream;
     private final Exchange exchange;
     private final Deadline deadline = new ClientDeadline();
@@ -120,7 +123,8 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
             Supplier<HttpSettings> running,
             long ageNanos,
             boolean served) {
-        super(owner, http, socket, counters, running, ageNanos);
+        super(owner, http, counters, running, ageNanos);
+        this.socket = socket;
         this.served = served;
         this.stream = new Http1ServerStream(this);
         this.exchange = stream.exchange;
@@ -129,12 +133,21 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     // ---- input ----------------------------------------------------------------------------------------------------
 
     @Override
-    SocketHandler handler() {
-        return this;
+    public boolean begin() {
+        return beginOn(socket, this);
     }
 
     @Override
-    String endpointOrNull() {
+    public void takeOver(Client known) {
+        takeOver(socket, this, known);
+    }
+
+    @Override
+    public ConnectionStatus status() {
+        return status(client, socket, endpointOrNull());
+    }
+
+    private String endpointOrNull() {
         if (tunnel != null) {
             return IpLiteral.textWithPort(tunnel.backend());
         }

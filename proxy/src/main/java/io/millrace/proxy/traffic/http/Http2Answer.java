@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.traffic.h2.FieldEncoder;
 import io.millrace.proxy.traffic.h2.Http2Stream;
+import io.millrace.proxy.traffic.h2.ResponseStream;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
 
@@ -23,26 +24,27 @@ final class Http2Answer {
     }
 
     /** Sends the head of an answer, interim or final, as it came from the backend but for what concerned its connection. */
-    static void head(Http2Stream stream, ResponseHead head) {
+    static void head(Http2Stream stream, int status, ResponseHead head) {
         ByteBuf out = stream.beginFields(bound(head));
-        FieldEncoder.status(out, head.status());
-        fields(out, head, false);
+        FieldEncoder.status(out, status);
+        fields(out, head);
         stream.endFields(false);
     }
 
     /** Says that the tunnel stands, to which a backend has switched. Spec: RFC 8441 section 5. */
-    static void tunnel(Http2Stream stream, ResponseHead head) {
-        ByteBuf out = stream.beginFields(bound(head));
-        FieldEncoder.status(out, 200);
-        fields(out, head, true);
-        stream.endFields(false);
+    static void tunnel(ResponseStream stream, ResponseHead head) {
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (FieldLines.isNamed(WEBSOCKET_ACCEPT, head, field)) {
+                head.drop(field);
+            }
+        }
+        stream.sendHead(200, head);
     }
 
-    private static void fields(ByteBuf out, ResponseHead head, boolean ofTunnel) {
+    private static void fields(ByteBuf out, ResponseHead head) {
         byte[] b = head.bytes();
         for (int field = 0; field < head.fieldCount(); field++) {
-            boolean replaced = ofTunnel && FieldLines.isNamed(WEBSOCKET_ACCEPT, head, field);
-            if (!head.dropped(field) && !replaced) {
+            if (!head.dropped(field)) {
                 FieldEncoder.field(
                         out,
                         b,
@@ -60,7 +62,7 @@ final class Http2Answer {
      * Ends an answer to a gRPC client that its backend has not ended, behind all that has come of it. A message may be cut by that, but no
      * client takes one for complete with such a status.
      */
-    static void grpcEnd(Http2Stream stream, int status, String text) {
+    static void grpcEnd(ResponseStream stream, int status, String text) {
         byte[] lines = FieldLines.ascii("grpc-status: " + grpcStatus(status) + "\r\ngrpc-message: " + text + "\r\n");
         stream.sendEnd(lines, lines.length);
     }

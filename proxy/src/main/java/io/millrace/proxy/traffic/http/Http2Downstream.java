@@ -1,25 +1,24 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.ConnectionOwner;
+import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.ShedKind;
-import io.millrace.proxy.net.socket.SocketHandler;
+import io.millrace.proxy.net.socket.Carrier;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.h2.Http2Connection;
 import io.millrace.proxy.traffic.h2.Http2Limits;
 import io.millrace.proxy.traffic.h2.Http2Owner;
 import io.millrace.proxy.traffic.h2.Http2Stream;
-import io.millrace.proxy.traffic.wire.HeadRules;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Spec: RFC 9113.
  */
-public final class Http2Downstream extends HttpDownstream implements Http2Owner {
+public final class Http2Downstream extends MultiplexedDownstream implements Http2Owner {
 
     /*
      *   SERVING ──drain, age, number of requests──> LEAVING (GOAWAY 2^31-1, PING) ──PONG, 1 s──> LAST (GOAWAY with the last stream)
@@ -55,23 +54,16 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
     /** How long a client may take to answer the PING behind the first GOAWAY. */
     private static final long PONG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a new connection may wait with its first request in an upgrade, before it gets GOAWAY without one. */
-    private static final long FIRST_REQUEST_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private final Http2Settings limits;
+    private final TcpSocket socket;
     private final Http2Connection connection;
     private final ArrayDeque<Http2ServerStream> spare = new ArrayDeque<>();
-    private final ArrayList<Http2ServerStream> touched = new ArrayList<>();
     private final Deadline deadline = new ClientDeadline();
     private final Deadline leave = new LeaveDeadline();
 
     private State state = State.SERVING;
-    private HeadRules headRules;
     private boolean begun;
     private long headSinceNanos;
-    private boolean draining;
     private long idleSinceNanos;
-    private int requests;
     /** The state of the connection itself when it was last measured for the memory budget. */
     private HolderState measured;
 
@@ -86,9 +78,8 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
             TcpSocket socket,
             HttpCounters counters,
             Supplier<HttpSettings> running) {
-        super(owner, http, socket, counters, running, 0);
-        this.headRules = textRules(settings.rules());
-        this.limits = settings.http2() == null ? Http2Settings.DEFAULT : settings.http2();
+        super(owner, http, counters, running, HttpSettings::http2);
+        this.socket = socket;
         int listBytes = settings.rules().maxHeadBytes();
         Http2Limits allowed =
                 new Http2Limits(limits.maxStreams(), limits.windowBytes(), CONNECTION_WINDOW_BYTES, listBytes, true);
@@ -96,13 +87,18 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
     }
 
     @Override
-    SocketHandler handler() {
-        return connection;
+    public boolean begin() {
+        return beginOn(socket, connection);
     }
 
     @Override
-    String endpointOrNull() {
-        return null;
+    public void takeOver(Client known) {
+        takeOver(socket, connection, known);
+    }
+
+    @Override
+    public ConnectionStatus status() {
+        return status(client, socket, null);
     }
 
     @Override
@@ -118,31 +114,24 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
 
     // ---- for the streams ------------------------------------------------------------------------------------------
 
-    /** The rules for a request's text, which has a few fields more than the client sent. */
-    HeadRules headRules() {
-        return headRules;
+    @Override
+    Carrier carrier() {
+        return socket;
     }
 
-    /** Whether it is to end with its listener or the node, and its tunnels with it. */
-    boolean draining() {
-        return draining;
+    @Override
+    void forEachRequest(Consumer<MultiplexedRequest> action) {
+        if (connection.streamCount() > 0) {
+            connection.forEachStream(stream -> action.accept(((Http2ServerStream) stream).request));
+        }
     }
 
-    /** When the request whose fields have just become complete began to come. */
+    @Override
     long arrivedNanos(long nowNanos) {
         return connection.awaitedSinceNanos() == 0 ? nowNanos : connection.awaitedSinceNanos();
     }
 
-    /** The grace of tunnels as of now. */
-    long tunnelDrainNanos() {
-        return running.get().tunnelDrainNanos();
-    }
-
-    /** Something was handed on of a stream's request; it is flushed when the turn is over. */
-    void touched(Http2ServerStream stream) {
-        touched.add(stream);
-    }
-
+    @Override
     void noteMalformed() {
         counters.http2Malformed().increment();
     }
@@ -151,38 +140,25 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
 
     @Override
     public Http2Stream newStreamOrNull(int id) {
-        if (worker.memory().exhausted()) {
-            worker.memory().countShed(ShedKind.REQUEST);
+        if (!admitRequest()) {
             return null;
-        }
-        if (takeSettings()) {
-            headRules = textRules(settings.rules());
         }
         Http2ServerStream stream = spare.pollLast();
         if (stream == null) {
-            stream = new Http2ServerStream(this, http, counters);
+            stream = new Http2ServerStream(this);
         }
-        stream.prepare(settings);
-        requests++;
-        if (limits.maxRequests() > 0 && requests >= limits.maxRequests() || worker.endsKeepAlive()) {
-            leave();
-        }
+        stream.request.prepare(settings);
         return stream;
-    }
-
-    private static HeadRules textRules(HeadRules rules) {
-        return new HeadRules(
-                2 * rules.maxHeadBytes(), rules.maxTargetBytes(), rules.maxFields() + 8, rules.underscoreNames());
     }
 
     @Override
     public void onStreamEnded(Http2Stream ended) {
         Http2ServerStream stream = (Http2ServerStream) ended;
-        stream.over();
-        if (stream.reusable() && spare.size() < MOST_SPARE) {
+        stream.request.over();
+        if (stream.request.reusable() && spare.size() < MOST_SPARE) {
             spare.addLast(stream);
         } else {
-            stream.dispose();
+            stream.request.dispose();
         }
         if (connection.streamCount() == 0) {
             idleSinceNanos = worker.coarseNanos();
@@ -202,10 +178,7 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
 
     @Override
     public void onTurnEnd() {
-        for (int i = 0; i < touched.size(); i++) {
-            touched.get(i).flushRequest();
-        }
-        touched.clear();
+        flushRequests();
         long awaitedSinceNanos = connection.awaitedSinceNanos();
         if (headSinceNanos != awaitedSinceNanos) {
             headSinceNanos = awaitedSinceNanos;
@@ -257,38 +230,19 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
     }
 
     private void dropSpare() {
-        spare.forEach(Http2ServerStream::dispose);
+        spare.forEach(stream -> stream.request.dispose());
         spare.clear();
     }
 
     // ---- ends -----------------------------------------------------------------------------------------------------
 
     @Override
-    public void drain() {
-        draining = true;
-        leave();
-        connection.forEachStream(stream -> ((Http2ServerStream) stream).drainTunnel());
-    }
-
-    @Override
-    public void drainForUpgrade() {
-        if (requests > 0 || ageNanos() >= FIRST_REQUEST_NANOS) {
-            leave();
-        }
-    }
-
-    @Override
-    public void disconnectFrom(Predicate<Endpoint> down) {
-        connection.forEachStream(stream -> ((Http2ServerStream) stream).disconnectFrom(down));
-    }
-
-    @Override
     public void abort() {
         socket.reset();
     }
 
-    /** Takes no new requests soon: what is on its way now is still served. */
-    private void leave() {
+    @Override
+    void leave() {
         if (state == State.SERVING) {
             state = State.LEAVING;
             connection.announceGoAway();
@@ -334,21 +288,15 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
         if (!socket.open() || client == null) {
             return;
         }
-        measured = null;
-        if (connection.streamCount() > 0) {
-            connection.forEachStream(stream -> {
-                HolderState held = ((Http2ServerStream) stream).measure(footprint);
-                measured = measured == null || held.compareTo(measured) > 0 ? held : measured;
-            });
-        }
-        footprint.add(client.heldBytes() + (long) spare.size() * Http2ServerStream.OBJECT_BYTES);
+        measured = measureRequests(footprint);
+        footprint.add(client.heldBytes() + (long) spare.size() * MultiplexedRequest.OBJECT_BYTES);
         connection.measure(footprint);
         privateUpstreams().measure(footprint);
         if (readsHead()) {
             measured = footprint.endUnfinished(connection.awaitedSinceNanos());
         } else if (measured != null) {
             measured = footprint.end(measured);
-        } else if (footprint.blocked() || requests == 0 && state != State.CLOSING) {
+        } else if (footprint.blocked() || !hasServed() && state != State.CLOSING) {
             measured = footprint.endTransfer(idleSinceNanos, HolderState.WAITING);
         } else {
             measured = footprint.end(HolderState.IDLE);
@@ -372,12 +320,7 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
             worker.memory().countShed(ShedKind.CONNECTION);
         }
         boolean lingering = state == State.CLOSING;
-        connection.forEachStream(each -> {
-            Http2ServerStream stream = (Http2ServerStream) each;
-            if (whole || stream.measured() == held) {
-                stream.shed();
-            }
-        });
+        shedRequests(whole, held);
         dropSpare();
         if (whole) {
             if (state != State.CLOSING) {
@@ -400,8 +343,7 @@ public final class Http2Downstream extends HttpDownstream implements Http2Owner 
                 return;
             }
             if (awaitsHead) {
-                counters.failures().get(Failure.HEAD_TIMEOUT).increment();
-                recordRefused(0, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
+                noteHeadTimeout();
                 finishStreams();
                 return;
             }

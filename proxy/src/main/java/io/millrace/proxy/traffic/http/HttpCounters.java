@@ -23,6 +23,7 @@ public final class HttpCounters {
     private final LongAdder http2Malformed = new LongAdder();
     private final Map<ErrorCode, LongAdder> http2Broken = adders(ErrorCode.class);
     private final Map<Flood, LongAdder> floods = adders(Flood.class);
+    private final Http3Counters http3 = new Http3Counters();
 
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
         Map<E, LongAdder> adders = new EnumMap<>(type);
@@ -98,5 +99,9 @@ public final class HttpCounters {
     /** HTTP/2 connections that were ended because something came too often, by what it was. */
     public Map<Flood, LongAdder> floods() {
         return floods;
+    }
+
+    public Http3Counters http3() {
+        return http3;
     }
 }

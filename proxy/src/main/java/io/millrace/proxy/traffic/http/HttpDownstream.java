@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.upstream.EndpointUser;
 import io.millrace.proxy.net.loop.ConnectionOwner;
-import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
@@ -30,7 +29,6 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     private static final Logger LOG = LoggerFactory.getLogger(HttpDownstream.class);
 
     final HttpWorker http;
-    final TcpSocket socket;
     final HttpCounters counters;
     private final PrivateUpstreams privateUpstreams = new PrivateUpstreams(worker);
 
@@ -45,36 +43,28 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     /** Whether what it says of others is believed. */
     boolean trusted;
 
-    /**
-     * Ownership: the socket, which has not begun.
-     *
-     * @param running the listener's settings as of now, asked for once per request
-     */
+    /** @param running the listener's settings as of now, asked for once per request */
     HttpDownstream(
             ConnectionOwner owner,
             HttpWorker http,
-            TcpSocket socket,
             HttpCounters counters,
             Supplier<HttpSettings> running,
             long ageNanos) {
         super(owner, http.worker(), ageNanos);
         this.http = http;
-        this.socket = socket;
+
         this.counters = counters;
         this.running = running;
         this.settings = running.get();
     }
 
-    /** Who is told what happens on the socket. */
-    abstract SocketHandler handler();
-
     /** The client is known, and may begin to speak. */
     abstract void welcome();
 
-    @Override
-    public final boolean begin() {
+    /** {@link #begin()} on a TCP socket. */
+    final boolean beginOn(TcpSocket socket, SocketHandler handler) {
         socket.bound(settings.bufferBytes());
-        socket.handler(handler());
+        socket.handler(handler);
         if (!socket.begin(true)) {
             return false;
         }
@@ -82,9 +72,9 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         return true;
     }
 
-    @Override
-    public final void takeOver(Client known) {
-        socket.handler(handler());
+    /** {@link #takeOver} on a TCP socket. */
+    final void takeOver(TcpSocket socket, SocketHandler handler, Client known) {
+        socket.handler(handler);
         know(known);
         socket.reading(true);
     }
@@ -92,11 +82,6 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     @Override
     public final void endKeepAlive() {
         drain();
-    }
-
-    @Override
-    public final ConnectionStatus status() {
-        return status(client, socket, endpointOrNull());
     }
 
     /** The idle backend connections that only this client may use. */
@@ -109,13 +94,15 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         privateUpstreams.close();
     }
 
-    /** Host and port of the endpoint that it has to do with now; null for none, or several. */
-    abstract String endpointOrNull();
-
     private void know(Client known) {
+        identify(known);
+        welcome();
+    }
+
+    /** Sets the client of later requests. */
+    final void identify(Client known) {
         client = known;
         judge();
-        welcome();
     }
 
     /** Takes the settings as of now. Returns whether they are others than before. */
@@ -166,6 +153,12 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
             log.write(worker, record);
             http.giveBack(record);
         }
+    }
+
+    /** Counts and logs a request head that came too slowly and gets no response. */
+    final void noteHeadTimeout() {
+        counters.failures().get(Failure.HEAD_TIMEOUT).increment();
+        recordRefused(0, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
     }
 
     /** Counts and logs a request head that is given up to keep the node within its memory budget. */

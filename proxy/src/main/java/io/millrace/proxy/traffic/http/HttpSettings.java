@@ -16,6 +16,7 @@ import java.util.List;
  * @param minBodyRate slowest request body in bytes per second, 0 = any
  * @param tunnelDrainNanos grace of an upgraded connection when it is to end
  * @param http2 null where HTTP/2 is not spoken
+ * @param http3 the same limits for HTTP/3; null where it is not spoken
  * @param accessLog null for none
  * @param tracing null where traces are passed on as they come
  * @param bufferBytes held in memory for a slow reader, per direction
@@ -34,6 +35,7 @@ public record HttpSettings(
         int minBodyRate,
         long tunnelDrainNanos,
         Http2Settings http2,
+        Http2Settings http3,
         AccessLog accessLog,
         Tracing tracing) {
 
@@ -57,6 +59,7 @@ public record HttpSettings(
                 minBodyRate,
                 tunnelDrainNanos,
                 http2,
+                http3,
                 null,
                 null);
     }

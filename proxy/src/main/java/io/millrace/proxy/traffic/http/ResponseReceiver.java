@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Refusal;
@@ -79,7 +78,9 @@ final class ResponseReceiver {
         if (response.status() < 200) {
             return passInterim(response);
         }
-        if (call.upgradeRequested() && response.status() < 300 && downstream.spoken() == AccessRecord.Spoken.HTTP_2) {
+        if (call.upgradeRequested()
+                && response.status() < 300
+                && downstream.spoken().multiplexed()) {
             // The client would take this for an open tunnel (RFC 8441 section 5). The endpoint is not to blame.
             call.passage.end();
             call.fail(Failure.BAD_ANSWER);

@@ -2,7 +2,8 @@
  * Layer 7: exchanges, and the HTTP connections on both sides of them.
  *
  * <p>A client's bytes come in at {@link io.millrace.proxy.traffic.http.Http1Downstream}, or {@link io.millrace.proxy.traffic.http.Http2Downstream}
- * with a {@link io.millrace.proxy.traffic.http.Http2ServerStream} for each request. Whichever it is, the head becomes one text, which
+ * or {@link io.millrace.proxy.traffic.http.Http3Downstream} with a {@link io.millrace.proxy.traffic.http.MultiplexedRequest} for each request.
+ * Whichever it is, the head becomes one text, which
  * {@code traffic.wire} judges, and goes to an {@link io.millrace.proxy.traffic.http.Exchange}. The exchange runs the route's plan. Its
  * {@link io.millrace.proxy.traffic.http.BackendCall} finds an endpoint and a way there: an {@link io.millrace.proxy.traffic.http.Http1Upstream}, or an
  * {@link io.millrace.proxy.traffic.http.Http2UpstreamStream} on a shared connection. It retries where that is safe, and lets the two sides

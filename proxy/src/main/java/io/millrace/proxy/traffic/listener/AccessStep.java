@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class AccessStep implements Step {
 
+    static final String REFUSAL = "access does not let its address in";
+
     private final Networks clients;
 
     AccessStep(Networks clients) {
@@ -29,7 +31,7 @@ final class AccessStep implements Step {
         if (clients.contains(entrance.client().address().getAddress())) {
             entrance.stepDone();
         } else {
-            entrance.refuse(EntranceFailure.DENIED, "access does not let its address in");
+            entrance.refuse(EntranceFailure.DENIED, REFUSAL);
         }
     }
 

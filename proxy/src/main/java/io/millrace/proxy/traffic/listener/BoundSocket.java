@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,9 @@ public final class BoundSocket {
     private SocketFile file;
 
     private SocketPermissions permissions;
+    /** Null unless it carries QUIC. */
+    private BiFunction<BoundSocket, Worker, Door> quicDoors;
+
     private boolean fileStays;
     private boolean besidePredecessor;
     private boolean started;
@@ -94,9 +98,29 @@ public final class BoundSocket {
             Listener listener,
             Inheritance inheritance)
             throws BindException {
+        return open(new BoundSocket(workers, key, address, listener, inheritance), portIsOurs, virtual);
+    }
+
+    /** As {@link #open}, for the UDP sockets of an HTTP/3 listener. */
+    static BoundSocket openQuic(
+            Workers workers,
+            String key,
+            InetSocketAddress address,
+            boolean portIsOurs,
+            boolean virtual,
+            Listener listener,
+            Inheritance inheritance,
+            BiFunction<BoundSocket, Worker, Door> doors)
+            throws BindException {
         BoundSocket socket = new BoundSocket(workers, key, address, listener, inheritance);
-        InheritedSockets inherited = inheritance.sockets();
-        InetSocketAddress offeredAt = inherited.bound(key);
+        socket.quicDoors = doors;
+        return open(socket, portIsOurs, virtual);
+    }
+
+    private static BoundSocket open(BoundSocket socket, boolean portIsOurs, boolean virtual) throws BindException {
+        InetSocketAddress address = socket.configured;
+        InheritedSockets inherited = socket.inheritance.sockets();
+        InetSocketAddress offeredAt = inherited.bound(socket.key);
         if (offeredAt != null) {
             socket.bound = offeredAt;
             return socket;
@@ -165,7 +189,8 @@ public final class BoundSocket {
 
     private String cannotBind(Exception cause) {
         return "listener " + listener.name() + ": cannot bind "
-                + configured.getAddress().getHostAddress() + " port " + configured.getPort() + ": " + reason(cause);
+                + configured.getAddress().getHostAddress() + (quic() ? " UDP port " : " port ") + configured.getPort()
+                + (quic() ? " for http3: " : ": ") + reason(cause);
     }
 
     /** Whether it is a wildcard, bound while a predecessor still serves single addresses on the port. */
@@ -207,6 +232,9 @@ public final class BoundSocket {
     /** A predecessor with more workers leaves more doors than there are workers. */
     private Door nextDoor() {
         Worker worker = workers.all().get(doors.size() % workers.count());
+        if (quic()) {
+            return quicDoors.apply(this, worker);
+        }
         return datagrams() ? new DatagramDoor(this, worker) : new Acceptor(this, worker);
     }
 
@@ -225,7 +253,11 @@ public final class BoundSocket {
 
     /** Whether datagrams come in, rather than connections; the two have ports of their own. */
     public boolean datagrams() {
-        return listener.protocol() == Protocol.UDP;
+        return quic() || listener.protocol() == Protocol.UDP;
+    }
+
+    public boolean quic() {
+        return quicDoors != null;
     }
 
     /** The address as the configuration names it; its port may be 0. */
@@ -302,7 +334,9 @@ public final class BoundSocket {
 
     /** In the order of the offer; empty for TCP. */
     synchronized List<DatagramDoor> datagramDoors() {
-        return datagrams() ? doors.stream().map(DatagramDoor.class::cast).toList() : List.of();
+        return datagrams() && !quic()
+                ? doors.stream().map(DatagramDoor.class::cast).toList()
+                : List.of();
     }
 
     /** Sends the sockets of all workers to a successor. One that has lost its file is left out, and bound anew there. */

@@ -12,10 +12,7 @@ import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpCounts;
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.stats.tally.Course;
-import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
-import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.LingeringClose;
@@ -47,7 +44,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     static final byte[] NO_WORDS = new byte[0];
 
     /** How long each step may still take once the listener has ended, 1 s: enough for a handshake with the other side of the earth. */
-    private static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The heap of an entrance with its steps and its client. */
     private static final int OBJECT_BYTES = 768;
 
@@ -217,26 +214,16 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
 
     private void end(EntranceFailure failure) {
         over = true;
-        listener.entranceFailures().get(failure).increment();
+        listener.countEntranceFailure(failure);
         endStep();
         record(failure);
     }
 
     /** A client that leaves without a word has no line: programs that look whether a port is open do so all the time. */
     private void record(EntranceFailure failure) {
-        ListenerSettings settings = listener.settings();
-        AccessLog log = settings == null ? null : settings.accessLog();
-        if (log == null || failure == EntranceFailure.CLIENT_GONE && !heard) {
-            return;
+        if (failure != EntranceFailure.CLIENT_GONE || heard) {
+            listener.logEntranceFailure(worker, client, AccessRecord.Spoken.TCP, failure, ageNanos());
         }
-        long nowNanos = worker.nowNanos();
-        Course course = new Course();
-        course.begin(null, nowNanos - ageNanos(), nowNanos);
-        course.end(nowNanos);
-        AccessRecord record = new AccessRecord();
-        record.begin(client, AccessRecord.Spoken.TCP, course);
-        record.end(Ending.of(failure.by(), Ending.Phase.REQUEST), failure.word());
-        log.writeSparingly(worker, record);
     }
 
     /** Ends a connection that has served its purpose without a protocol. */

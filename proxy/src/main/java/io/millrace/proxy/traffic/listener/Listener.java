@@ -9,13 +9,19 @@ import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.LogBudget;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.quic.QuicConnection;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.net.tls.Alpn;
+import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.Http1Downstream;
 import io.millrace.proxy.traffic.http.Http2Downstream;
+import io.millrace.proxy.traffic.http.Http3Downstream;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
@@ -294,6 +300,34 @@ public final class Listener implements ConnectionOwner {
         }
     }
 
+    void countEntranceFailure(EntranceFailure failure) {
+        entranceFailures.get(failure).increment();
+    }
+
+    /** Writes the access log's line for a connection that ended before its protocol began. */
+    void logEntranceFailure(
+            Worker worker, Client client, AccessRecord.Spoken spoken, EntranceFailure failure, long ageNanos) {
+        ListenerSettings settings = settings();
+        AccessLog log = settings == null ? null : settings.accessLog();
+        if (log == null) {
+            return;
+        }
+        long nowNanos = worker.nowNanos();
+        Course course = new Course();
+        course.begin(null, nowNanos - ageNanos, nowNanos);
+        course.end(nowNanos);
+        AccessRecord record = new AccessRecord();
+        record.begin(client, spoken, course);
+        record.end(Ending.of(failure.by(), Ending.Phase.REQUEST), failure.word());
+        log.writeSparingly(worker, record);
+    }
+
+    /** Whether half of the listener's or the node's slots are taken. */
+    boolean halfFull() {
+        int limit = settings().maxConnections();
+        return (limit > 0 && 2L * open.get() >= limit) || 2L * process.open() >= process.limit();
+    }
+
     /** Takes a slot, even above the limits. */
     void enter() {
         open.incrementAndGet();
@@ -344,11 +378,16 @@ public final class Listener implements ConnectionOwner {
                 : new Http1Downstream(this, http, socket, httpCounters, httpSettings);
     }
 
+    ProtocolConnection newHttp3Connection(Worker worker, QuicConnection quic) {
+        return new Http3Downstream(this, httpWorkers.get(worker.index()), quic, httpCounters, httpSettings);
+    }
+
     private static HttpSettings http(ListenerSettings settings) {
         return ((ListenerSettings.Http) settings).http();
     }
 
-    private void turnAway(Worker worker, TcpSocket socket, ListenerSettings settings) {
+    /** Counts a connection that found no slot. */
+    void countRefused(Worker worker) {
         refused.increment();
         if (refusalLog.tryTake(worker.coarseNanos())) {
             LOG.warn(
@@ -356,9 +395,13 @@ public final class Listener implements ConnectionOwner {
                     name,
                     open.get(),
                     process.open(),
-                    settings.maxConnections(),
+                    settings().maxConnections(),
                     process.limit());
         }
+    }
+
+    private void turnAway(Worker worker, TcpSocket socket, ListenerSettings settings) {
+        countRefused(worker);
         boolean readsHttp =
                 settings instanceof ListenerSettings.Http && settings.entrance().tls() == null;
         if (readsHttp && process.tryBeginFarewell()) {

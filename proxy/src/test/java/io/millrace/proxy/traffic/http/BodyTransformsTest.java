@@ -331,6 +331,7 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
                 never,
                 Http2Settings.DEFAULT,
                 null,
+                null,
                 null);
         onLoop(() -> {
             Http1Downstream connection =

@@ -1,0 +1,246 @@
+package io.millrace.proxy.net.quic;
+
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.tls.QuicHandshake;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
+import io.netty.handler.codec.quic.QuicServerCodecBuilder;
+import io.netty.handler.codec.quic.QuicSslEngine;
+import io.netty.handler.codec.quic.QuicTokenHandler;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** One of Netty's QUIC codecs: the connections of one worker on one local address, with one set of limits. */
+@NullMarked
+@SuppressWarnings("FutureReturnValueIgnored")
+final class QuicServer {
+    /** The control stream, two for QPACK, and some that clients open to test extensibility. */
+    private static final int UNIDIRECTIONAL_STREAMS = 8;
+
+    private static final int UNIDIRECTIONAL_WINDOW_BYTES = 4096;
+
+    /** Each lets a client move to a new address before we have issued more. */
+    private static final int CONNECTION_IDS = 4;
+
+    private final QuicRouter router;
+    private final QuicWorker shared;
+    private final Worker worker;
+    private final QuicAcceptor acceptor;
+    private final InetSocketAddress local;
+    private final QuicLimits limits;
+    private final CodecChannel channel;
+    private final int number;
+    private final Runnable turnEnd = this::onTurnEnd;
+    private boolean turnEndDue;
+    private boolean retryForced;
+    private boolean retired;
+    private int connections;
+
+    QuicServer(
+            QuicRouter router, QuicWorker shared, QuicAcceptor acceptor, InetSocketAddress local, QuicLimits limits) {
+        this.router = router;
+        this.shared = shared;
+        this.worker = shared.worker;
+        this.acceptor = acceptor;
+        this.local = local;
+        this.limits = limits;
+        this.channel = new CodecChannel(local);
+        this.number = shared.add(this);
+        channel.config().setAllocator(worker.allocator());
+        channel.pipeline().addLast(new Output(), codec());
+        worker.loop().register(channel);
+    }
+
+    private ChannelHandler codec() {
+        return new QuicServerCodecBuilder()
+                .sslEngineProvider(this::prepare)
+                .handler(new ChannelInitializer<QuicChannel>() {
+                    @Override
+                    protected void initChannel(QuicChannel opened) {
+                        onOpened(opened);
+                    }
+                })
+                .tokenHandler(new Tokens())
+                .connectionIdAddressGenerator(new Ids())
+                .localConnectionIdLength(PacketHeader.ID_BYTES)
+                .activeConnectionIdLimit(CONNECTION_IDS)
+                .activeMigration(true)
+                .maxIdleTimeout(limits.idleNanos(), TimeUnit.NANOSECONDS)
+                .initialMaxData(limits.connectionWindowBytes())
+                .initialMaxStreamsBidirectional(limits.maxStreams())
+                .initialMaxStreamDataBidirectionalRemote(limits.windowBytes())
+                .initialMaxStreamsUnidirectional(UNIDIRECTIONAL_STREAMS)
+                .initialMaxStreamDataUnidirectional(UNIDIRECTIONAL_WINDOW_BYTES)
+                .option(ChannelOption.ALLOCATOR, worker.allocator())
+                .streamOption(ChannelOption.ALLOCATOR, worker.allocator())
+                .build();
+    }
+
+    private QuicSslEngine prepare(QuicChannel opening) {
+        QuicHandshake handshake = new QuicHandshake(acceptor.tls(), worker.allocator());
+        opening.pipeline().addLast(new QuicConnection(shared, acceptor, opening, handshake, limits));
+        return handshake.engine();
+    }
+
+    private void onOpened(QuicChannel opened) {
+        QuicConnection connection = opened.pipeline().get(QuicConnection.class);
+        connections++;
+        opened.closeFuture().addListener(unused -> worker.tryExecute(() -> onClosed(connection)));
+        connection.onOpened();
+    }
+
+    private void onClosed(QuicConnection connection) {
+        connections--;
+        connection.onClosed();
+        if (retired) {
+            closeIfIdle();
+        }
+    }
+
+    QuicLimits limits() {
+        return limits;
+    }
+
+    /** A connection ID must not lead a client to a listener that it cannot reach. */
+    boolean serves(InetSocketAddress to) {
+        return local.equals(to)
+                || (local.getPort() == to.getPort() && local.getAddress().isAnyLocalAddress());
+    }
+
+    /** The datagram remains the caller's, and may be changed. */
+    void receive(InetSocketAddress from, ByteBuf datagram) {
+        if (PacketHeader.isInitial(datagram) && !mayOpen(from, datagram)) {
+            return;
+        }
+        worker.memory().noteRead(datagram.readableBytes());
+        if (!turnEndDue) {
+            turnEndDue = true;
+            worker.execute(turnEnd);
+        }
+        channel.pipeline().fireChannelRead(new DatagramPacket(datagram.retainedSlice(), local, from));
+    }
+
+    private boolean mayOpen(InetSocketAddress from, ByteBuf initial) {
+        if (PacketHeader.tokenLengthIndex(initial) == PacketHeader.NONE) {
+            acceptor.onDropped();
+            return false;
+        }
+        return acceptor.admits(from);
+    }
+
+    /** Answers an Initial packet that has no token with a Retry. */
+    void retry(InetSocketAddress from, ByteBuf initial) {
+        retryForced = true;
+        try {
+            receive(from, initial);
+        } finally {
+            retryForced = false;
+        }
+    }
+
+    /** The codec holds back its acknowledgements until this, so that they cover all datagrams of the turn. */
+    private void onTurnEnd() {
+        turnEndDue = false;
+        channel.pipeline().fireChannelReadComplete();
+        worker.memory().enforce();
+    }
+
+    void retire() {
+        retired = true;
+        closeIfIdle();
+    }
+
+    boolean closeIfIdle() {
+        if (connections == 0) {
+            close();
+        }
+        return connections == 0;
+    }
+
+    boolean closed() {
+        return !channel.isOpen();
+    }
+
+    void close() {
+        shared.remove(number);
+        channel.close();
+    }
+
+    private final class Output extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            DatagramPacket packet = (DatagramPacket) message;
+            try {
+                // Netty writes an empty datagram after each connection, to learn when the others have left.
+                if (packet.content().isReadable()) {
+                    acceptor.send(packet.content(), local, packet.recipient());
+                }
+            } finally {
+                packet.release();
+            }
+            promise.trySuccess();
+        }
+
+        /** The socket is flushed at the end of the turn. */
+        @Override
+        public void flush(ChannelHandlerContext context) {}
+    }
+
+    private final class Tokens implements QuicTokenHandler {
+        @Override
+        public boolean writeToken(ByteBuf out, ByteBuf originalId, InetSocketAddress client) {
+            boolean needed = retryForced || shared.busy() || acceptor.crowded();
+            if (needed) {
+                shared.tokens.write(out, originalId, client.getAddress(), worker.coarseNanos());
+                acceptor.onRetry();
+            }
+            return needed;
+        }
+
+        @Override
+        public int validateToken(ByteBuf token, InetSocketAddress client) {
+            if (shared.tokens.isValid(token, client.getAddress(), worker.coarseNanos())) {
+                return RetryTokens.ID_OFFSET;
+            }
+            acceptor.onDropped();
+            return -1;
+        }
+
+        @Override
+        public int maxTokenLength() {
+            return RetryTokens.ID_OFFSET + PacketHeader.ID_BYTES;
+        }
+    }
+
+    private final class Ids implements QuicConnectionIdGenerator {
+        @Override
+        public ByteBuffer newId(int length) {
+            return router.newId(worker, number);
+        }
+
+        @Override
+        public ByteBuffer newId(ByteBuffer input, int length) {
+            return newId(length);
+        }
+
+        @Override
+        public int maxConnectionIdLength() {
+            return PacketHeader.ID_BYTES;
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return false;
+        }
+    }
+}

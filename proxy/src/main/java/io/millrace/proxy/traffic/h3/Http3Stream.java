@@ -1,0 +1,423 @@
+package io.millrace.proxy.traffic.h3;
+
+import io.millrace.proxy.net.loop.Deadline;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.quic.QuicConnection;
+import io.millrace.proxy.traffic.h2.ErrorCode;
+import io.millrace.proxy.traffic.h2.RequestListener;
+import io.millrace.proxy.traffic.h2.ResponseStream;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownReadComplete;
+import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
+import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
+import io.netty.handler.codec.http3.Http3DataFrame;
+import io.netty.handler.codec.http3.Http3ErrorCode;
+import io.netty.handler.codec.http3.Http3Headers;
+import io.netty.handler.codec.http3.Http3HeadersFrame;
+import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamResetException;
+import io.netty.util.AsciiString;
+import io.netty.util.ReferenceCountUtil;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request stream. It turns the frames of Netty's codec into the events of a {@link RequestListener}, and reads no
+ * more until the listener has consumed what it got.
+ *
+ * <p>Threading: the connection's worker. Spec: RFC 9114 section 4.1.
+ */
+@NullMarked
+@SuppressWarnings("FutureReturnValueIgnored")
+final class Http3Stream extends ChannelInboundHandlerAdapter implements ResponseStream {
+    /** Netty's channel and handlers, and quiche's state. */
+    private static final int OBJECT_BYTES = 3 * 1024;
+
+    /** How long a request that seldom has a body waits for the end of its stream, which may come in a later packet. */
+    private static final long END_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH", "CONNECT");
+    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length");
+
+    /** Only a write shows that the client has cancelled. It also keeps a quiet connection from timing out. */
+    private static final long FIRST_PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long LONGEST_PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Closing a channel sends FIN. If that overtook a lost reset, the client would take a cut response for complete. */
+    private static final int CLOSE_DELAY_SECONDS = 5;
+
+    private final Http3Connection connection;
+    private final QuicStreamChannel channel;
+    private final Worker worker;
+    private final StreamWire wire;
+    private final Deadline deadline = new StreamDeadline();
+    private @Nullable RequestListener listener;
+
+    /** Headers or trailers that wait until it is known whether the stream ends with them. */
+    private @Nullable Http3Headers held;
+
+    private boolean headDelivered;
+    private boolean remoteEnded;
+    private boolean localEnded;
+    private boolean endReported;
+    private boolean responding;
+    private boolean wroteLately;
+    private boolean awaitsRoom;
+    private boolean due;
+    private int unconsumedBytes;
+    private long probeNanos = FIRST_PROBE_NANOS;
+
+    Http3Stream(Http3Connection connection, QuicStreamChannel channel, QuicConnection quic, Worker worker) {
+        this.connection = connection;
+        this.channel = channel;
+        this.worker = worker;
+        this.wire = new StreamWire(channel, quic, worker, this::flush);
+    }
+
+    void begin(RequestListener request) {
+        listener = request;
+        channel.pipeline().addFirst(wire).addLast(this);
+        worker.memory().noteGrowth(OBJECT_BYTES);
+        worker.setDeadline(deadline, connection.limits().headNanos());
+    }
+
+    @Nullable
+    RequestListener listener() {
+        return listener;
+    }
+
+    // ---- input
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+        try {
+            wire.onFrameDecoded();
+            if (frame instanceof Http3HeadersFrame headers) {
+                deliverHeld(false);
+                held = headers.headers();
+            } else if (frame instanceof Http3DataFrame data && data.content().isReadable()) {
+                deliverHeld(false);
+                onData(data.content());
+            }
+        } finally {
+            ReferenceCountUtil.release(frame);
+        }
+    }
+
+    private void onData(ByteBuf data) {
+        if (listener != null) {
+            unconsumedBytes += data.readableBytes();
+            listener.onData(data, data.readableBytes());
+            if (unconsumedBytes > 0) {
+                channel.config().setAutoRead(false);
+            }
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        Http3Headers head = held;
+        if (head == null || headDelivered || channel.isInputShutdown() || listener == null) {
+            return;
+        }
+        if (head.contains(CONTENT_LENGTH) || METHODS_WITH_BODY.contains(String.valueOf(head.method()))) {
+            deliverHeld(false);
+        } else {
+            worker.setDeadline(deadline, END_WAIT_NANOS);
+        }
+    }
+
+    private void deliverHeld(boolean endStream) {
+        Http3Headers headers = held;
+        RequestListener request = listener;
+        held = null;
+        if (headers != null && request != null) {
+            headDelivered = true;
+            worker.setDeadline(deadline, probeNanos);
+            HeaderLines.feed(headers, request.fieldReceiver());
+            request.onFields(endStream);
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof ChannelInputShutdownReadComplete) || remoteEnded || listener == null) {
+            return;
+        }
+        remoteEnded = true;
+        if (held != null) {
+            deliverHeld(true);
+        } else if (headDelivered) {
+            listener.onEnd();
+        } else {
+            listener.onMalformed();
+        }
+        if (wire.endSent()) {
+            flush();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (listener == null) {
+            return;
+        }
+        if (cause instanceof QuicStreamResetException) {
+            remoteEnded = true;
+            onInputReset();
+        } else if (Http3Connection.isMalformedMessage(cause)) {
+            listener.onMalformed();
+        } else {
+            connection.onError(cause);
+        }
+    }
+
+    /** A client may stop its upload once it sees the response, and still wants all of that. */
+    private void onInputReset() {
+        if (localEnded) {
+            flush();
+        } else {
+            onCancelled();
+        }
+    }
+
+    private void onCancelled() {
+        RequestListener request = listener;
+        if (request != null && !connection.open()) {
+            onLost();
+        } else if (request != null) {
+            responding = false;
+            reset(ErrorCode.CANCEL, true, () -> request.onReset(true));
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        onTurnEnd();
+        onLost();
+    }
+
+    void onLost() {
+        RequestListener request = listener;
+        if (request != null) {
+            end(request::onLost);
+        }
+    }
+
+    @Override
+    public void consumed(int bytes) {
+        unconsumedBytes -= bytes;
+        if (paused() && unconsumedBytes <= 0) {
+            flush();
+        }
+    }
+
+    boolean paused() {
+        return !channel.config().isAutoRead();
+    }
+
+    // ---- output
+
+    @Override
+    public void sendHead(int status, ResponseHead head) {
+        write(new DefaultHttp3HeadersFrame(HeaderLines.ofResponse(status, head)));
+    }
+
+    @Override
+    public void sendData(ByteBuf source, int bytes) {
+        if (bytes > 0) {
+            write(new DefaultHttp3DataFrame(source.readRetainedSlice(bytes)));
+        }
+    }
+
+    @Override
+    public void sendEnd(byte @Nullable [] trailers, int trailersLength) {
+        if (trailers != null && trailersLength > 0) {
+            write(new DefaultHttp3HeadersFrame(HeaderLines.ofTrailers(trailers, trailersLength)));
+        }
+        localEnded = true;
+        flush();
+    }
+
+    private void write(Object frame) {
+        if (listener == null) {
+            ReferenceCountUtil.release(frame);
+            return;
+        }
+        responding = true;
+        wroteLately = true;
+        Throwable refused = channel.write(frame).cause();
+        if (refused != null) {
+            connection.onError(refused);
+        }
+        flush();
+    }
+
+    @Override
+    public void flush() {
+        if (!due && listener != null) {
+            due = true;
+            connection.atTurnEnd(this);
+        }
+    }
+
+    /** Does all that calls Netty back, which is not safe within the listener's calls. */
+    void onTurnEnd() {
+        due = false;
+        RequestListener request = listener;
+        if (request == null) {
+            return;
+        }
+        wire.send(localEnded);
+        if (wire.failed()) {
+            onCancelled();
+            return;
+        }
+        if (awaitsRoom && writable()) {
+            awaitsRoom = false;
+            request.onWritable();
+        }
+        if (wire.endSent() && remoteEnded) {
+            connection.onServed();
+            end(() -> {});
+        } else if (wire.endSent() && !endReported && listener != null) {
+            endReported = true;
+            request.onEndSent();
+        }
+        if (listener != null && unconsumedBytes <= 0) {
+            channel.config().setAutoRead(true);
+        }
+    }
+
+    /** Finds out whether the client has cancelled the response. */
+    void probe() {
+        if (!localEnded && !wire.blocked()) {
+            wire.writeReservedFrame();
+        }
+        onTurnEnd();
+    }
+
+    @Override
+    public boolean writable() {
+        boolean room = listener != null && !wire.blocked() && wire.queuedBytes() < sendWindowBytes();
+        awaitsRoom |= !room;
+        return room;
+    }
+
+    @Override
+    public int sendWindowBytes() {
+        return connection.limits().bufferBytes() / 2;
+    }
+
+    @Override
+    public int unsentBytes() {
+        return wire.blocked() ? wire.queuedBytes() : 0;
+    }
+
+    @Override
+    public boolean hasUnsent() {
+        return wire.blocked() || (localEnded && !wire.endSent());
+    }
+
+    @Override
+    public boolean waitsToSend() {
+        return hasUnsent() || awaitsRoom;
+    }
+
+    @Override
+    public void measureUnsent(Footprint footprint) {
+        footprint.add(OBJECT_BYTES);
+        wire.measure(footprint);
+    }
+
+    // ---- ends
+
+    @Override
+    public boolean open() {
+        return listener != null;
+    }
+
+    @Override
+    public boolean remoteEnded() {
+        return remoteEnded;
+    }
+
+    @Override
+    public boolean localEnded() {
+        return localEnded;
+    }
+
+    @Override
+    public void reset(ErrorCode code, boolean provoked) {
+        reset(code, provoked, () -> {});
+    }
+
+    private void reset(ErrorCode code, boolean provoked, Runnable report) {
+        if (listener == null) {
+            return;
+        }
+        boolean complete = code == ErrorCode.NO_ERROR && localEnded;
+        if (complete) {
+            wire.send(true);
+            channel.shutdownInput(Http3ErrorCode.H3_NO_ERROR.code());
+        } else {
+            channel.shutdown(errorCode(code).code());
+        }
+        if (responding) {
+            worker.loop().schedule(() -> channel.close(), CLOSE_DELAY_SECONDS, TimeUnit.SECONDS);
+        } else {
+            channel.close();
+        }
+        end(report);
+        connection.onReset(provoked, remoteEnded);
+    }
+
+    private static Http3ErrorCode errorCode(ErrorCode code) {
+        return switch (code) {
+            case NO_ERROR -> Http3ErrorCode.H3_NO_ERROR;
+            case PROTOCOL_ERROR -> Http3ErrorCode.H3_MESSAGE_ERROR;
+            case REFUSED_STREAM -> Http3ErrorCode.H3_REQUEST_REJECTED;
+            case CANCEL -> Http3ErrorCode.H3_REQUEST_CANCELLED;
+            default -> Http3ErrorCode.H3_INTERNAL_ERROR;
+        };
+    }
+
+    /** {@code report} tells the listener why, when it can no longer send. */
+    private void end(Runnable report) {
+        RequestListener request = listener;
+        if (request != null) {
+            listener = null;
+            held = null;
+            wire.discard();
+            worker.cancelDeadline(deadline);
+            report.run();
+            connection.onEnded(this, request);
+        }
+    }
+
+    private final class StreamDeadline extends Deadline {
+        @Override
+        protected void onDeadline() {
+            if (headDelivered) {
+                probeNanos = Math.min(2 * probeNanos, LONGEST_PROBE_NANOS);
+                worker.setDeadline(this, probeNanos);
+                if (!wroteLately) {
+                    probe();
+                }
+                wroteLately = false;
+            } else if (held != null) {
+                deliverHeld(false);
+            } else {
+                connection.onHeadTimeout();
+                reset(ErrorCode.REFUSED_STREAM);
+            }
+        }
+    }
+}

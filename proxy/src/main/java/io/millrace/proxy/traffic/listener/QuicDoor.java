@@ -1,0 +1,119 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.quic.QuicAcceptor;
+import io.millrace.proxy.net.quic.QuicConnection;
+import io.millrace.proxy.net.quic.QuicLimits;
+import io.millrace.proxy.net.quic.QuicPort;
+import io.millrace.proxy.net.quic.QuicRouter;
+import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.http.Http3Downstream;
+import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.NullMarked;
+
+/** One worker's UDP socket of an HTTP/3 listener. It applies the listener's access list and limits to QUIC clients. */
+@NullMarked
+final class QuicDoor extends PortDoor implements QuicAcceptor {
+    private final QuicSocket socket;
+    private final QuicPort quic;
+    private volatile boolean shut;
+
+    QuicDoor(BoundSocket owner, Worker worker, QuicSocket socket, QuicRouter router) {
+        super(owner, worker);
+        this.socket = socket;
+        this.quic = new QuicPort(router, worker, this);
+    }
+
+    @Override
+    void receive(Listener listener, InetSocketAddress from, InetSocketAddress to, ByteBuf payload) {
+        quic.receive(from, to, payload);
+    }
+
+    @Override
+    public void send(ByteBuf payload, InetSocketAddress from, InetSocketAddress to) {
+        port().send(payload, from, to);
+    }
+
+    /** QUIC treats it as a loss. */
+    @Override
+    public void onSendFailed(Throwable cause) {}
+
+    @Override
+    public QuicLimits limits() {
+        return Http3Downstream.transportLimits(
+                ((ListenerSettings.Http) owner.owner().settings()).http());
+    }
+
+    @Override
+    public ServerTls tls() {
+        return owner.owner().settings().entrance().tls();
+    }
+
+    @Override
+    public boolean admits(InetSocketAddress client) {
+        Listener listener = owner.owner();
+        Networks allowed = listener.settings().entrance().clients();
+        if (allowed == null || allowed.contains(client.getAddress())) {
+            return true;
+        }
+        listener.countEntranceFailure(EntranceFailure.DENIED);
+        listener.logRefused(worker, Client.of(client, owner.bound()), AccessStep.REFUSAL);
+        return false;
+    }
+
+    @Override
+    public boolean crowded() {
+        Listener listener = owner.owner();
+        return listener.halfFull() || 2L * listener.tlsCounters().inProgress() >= tls().maxHandshakes();
+    }
+
+    @Override
+    public void onOpened(QuicConnection connection) {
+        socket.onOpened();
+        Listener listener = owner.owner();
+        if (shut || socket.retired()) {
+            connection.refuse();
+        } else if (listener.tryEnter()) {
+            QuicEntrance entrance = new QuicEntrance(listener, worker, connection, tls());
+            worker.connections().add(entrance);
+            entrance.begin();
+        } else if (listener.waitsWhenFull()) {
+            connection.close();
+        } else {
+            listener.countRefused(worker);
+            connection.refuse();
+        }
+    }
+
+    @Override
+    public void onClosed() {
+        socket.onClosed();
+    }
+
+    @Override
+    public void onRetry() {
+        owner.owner().httpCounters().http3().retries().increment();
+    }
+
+    @Override
+    public void onDropped() {
+        owner.owner().httpCounters().http3().dropped().increment();
+    }
+
+    /** Its connections need the socket, so it stays open. */
+    @Override
+    public void shut() {
+        shut = true;
+    }
+
+    @Override
+    public void close() {
+        worker.submit(quic::close).syncUninterruptibly();
+        // A second turn sends the connections' last packets.
+        worker.submit(() -> {}).syncUninterruptibly();
+        port().close();
+    }
+}

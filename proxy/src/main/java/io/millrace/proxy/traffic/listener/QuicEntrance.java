@@ -1,0 +1,167 @@
+package io.millrace.proxy.traffic.listener;
+
+import io.millrace.proxy.net.loop.ConnectionStatus;
+import io.millrace.proxy.net.loop.Deadline;
+import io.millrace.proxy.net.loop.DownstreamConnection;
+import io.millrace.proxy.net.loop.Footprint;
+import io.millrace.proxy.net.loop.HolderState;
+import io.millrace.proxy.net.loop.ShedKind;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.quic.QuicConnection;
+import io.millrace.proxy.net.tls.HandshakeProblem;
+import io.millrace.proxy.net.tls.QuicHandshake;
+import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ProtocolConnection;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A QUIC connection during its handshake. It holds a connection slot, and a place among the listener's handshakes. */
+@NullMarked
+final class QuicEntrance extends DownstreamConnection implements QuicConnection.Handler, HandshakeQueue.Waiting {
+    private final Listener listener;
+    private final QuicConnection quic;
+    private final ServerTls tls;
+    private final HandshakeQueue inProgress;
+    private final Client client;
+    private final Deadline deadline = new HandshakeDeadline();
+    private boolean draining;
+    private boolean over;
+
+    QuicEntrance(Listener listener, Worker worker, QuicConnection quic, ServerTls tls) {
+        super(listener, worker);
+        this.listener = listener;
+        this.quic = quic;
+        this.tls = tls;
+        this.inProgress = listener.handshakes(worker);
+        this.client = Client.of(quic.remoteAddress(), quic.localAddress());
+    }
+
+    @Override
+    public boolean begin() {
+        quic.handler(this);
+        if (inProgress.tryEnter(this, tls.maxHandshakes(), worker.coarseNanos())) {
+            worker.setDeadline(deadline, tls.handshakeTimeoutNanos());
+        } else {
+            refuse(EntranceFailure.TOO_MANY_HANDSHAKES, "too many handshakes are in progress");
+        }
+        return true;
+    }
+
+    @Override
+    public void onEstablished() {
+        if (over) {
+            return;
+        }
+        try {
+            Client known = client.secured(quic.handshake().facts());
+            ProtocolConnection protocol = listener.newHttp3Connection(worker, quic);
+            leave();
+            listener.accepted().increment();
+            listener.tlsCounters().done().increment();
+            worker.connections().remove(this);
+            worker.connections().add(protocol);
+            protocol.takeOver(known);
+            if (draining) {
+                protocol.drain();
+            }
+        } catch (SSLException e) {
+            refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(e));
+        }
+    }
+
+    @Override
+    public void onClosed(@Nullable Throwable cause) {
+        QuicHandshake handshake = quic.handshake();
+        if (over) {
+            ended();
+            return;
+        }
+        if (cause instanceof RuntimeException) {
+            listener.logFault(worker, cause);
+            fail(EntranceFailure.BUG);
+        } else if (handshake.lacksCertificate()) {
+            refuse(EntranceFailure.UNKNOWN_NAME, "no certificate for the name " + handshake.serverName());
+        } else if (cause instanceof SSLException) {
+            refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(cause));
+        } else if (handshake.heard()) {
+            fail(EntranceFailure.CLIENT_GONE);
+        } else {
+            leave();
+            listener.httpCounters().http3().dropped().increment();
+        }
+        ended();
+    }
+
+    private void refuse(EntranceFailure failure, String reason) {
+        listener.logRefused(worker, client, reason);
+        fail(failure);
+    }
+
+    private void fail(EntranceFailure failure) {
+        if (!over) {
+            leave();
+            listener.countEntranceFailure(failure);
+            listener.logEntranceFailure(worker, client, Spoken.UDP, failure, ageNanos());
+            quic.close();
+        }
+    }
+
+    private void leave() {
+        over = true;
+        inProgress.leave(this);
+        worker.cancelDeadline(deadline);
+    }
+
+    @Override
+    public void giveWay() {
+        refuse(EntranceFailure.TOO_MANY_HANDSHAKES, "it was silent in its handshake, and others wait for its place");
+    }
+
+    @Override
+    public void drain() {
+        if (!over) {
+            draining = true;
+            worker.setDeadline(deadline, Entrance.LAST_STEP_NANOS);
+        }
+    }
+
+    @Override
+    public void abort() {
+        fail(EntranceFailure.STOPPED);
+    }
+
+    @Override
+    public boolean overQuic() {
+        return true;
+    }
+
+    @Override
+    public ConnectionStatus status() {
+        return new ConnectionStatus(
+                listener.name(), client.toString(), null, ageNanos(), quic.receivedBytes(), quic.sentBytes());
+    }
+
+    @Override
+    public void measure(Footprint footprint) {
+        if (!over) {
+            footprint.add(QuicConnection.BASE_BYTES);
+            footprint.endHandshake(begunNanos());
+        }
+    }
+
+    @Override
+    public void shed(HolderState state, long bytes) {
+        worker.memory().countShed(ShedKind.HANDSHAKE);
+        fail(EntranceFailure.OUT_OF_MEMORY);
+    }
+
+    private final class HandshakeDeadline extends Deadline {
+        @Override
+        protected void onDeadline() {
+            fail(draining ? EntranceFailure.STOPPED : EntranceFailure.TIMEOUT);
+        }
+    }
+}
