@@ -101,6 +101,12 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
         shared.onHandshakeBegun();
         shared.worker.memory().noteGrowth(BASE_BYTES);
         acceptor.onOpened(this);
+        shared.worker.execute(() -> {
+            // quiche would keep waiting after a first packet that it cannot decrypt.
+            if (count(QuicConnectionStats::recv) == 0) {
+                close();
+            }
+        });
     }
 
     void onClosed() {

@@ -29,8 +29,8 @@ final class QuicServer {
 
     private static final int UNIDIRECTIONAL_WINDOW_BYTES = 4096;
 
-    /** Each lets a client move to a new address before we have issued more. */
-    private static final int CONNECTION_IDS = 4;
+    /** quiche also takes this as the number of addresses that it remembers, and may not forget old ones. */
+    private static final int CONNECTION_IDS = 32;
 
     private final QuicRouter router;
     private final QuicWorker shared;

@@ -84,13 +84,13 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
             fail(EntranceFailure.BUG);
         } else if (handshake.lacksCertificate()) {
             refuse(EntranceFailure.UNKNOWN_NAME, "no certificate for the name " + handshake.serverName());
-        } else if (cause instanceof SSLException) {
-            refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(cause));
-        } else if (handshake.heard()) {
-            fail(EntranceFailure.CLIENT_GONE);
-        } else {
+        } else if (!handshake.heard()) {
             leave();
             listener.httpCounters().http3().dropped().increment();
+        } else if (cause instanceof SSLException) {
+            refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(cause));
+        } else {
+            fail(EntranceFailure.CLIENT_GONE);
         }
         ended();
     }
