@@ -45,7 +45,7 @@ final class Http3Spec {
             CrossChecks.present(tls.items(TlsSpec.CERTIFICATES))
                     .forEach(
                             each -> refuseIfSet(each.value(), TlsSpec.OCSP, "the QUIC library cannot staple", reading));
-            if (tls.isOff(TlsSpec.TICKETS)) {
+            if (tls.says(TlsSpec.TICKETS) && tls.of(TlsSpec.TICKETS) == null) {
                 refuse(
                         tls.located(TlsSpec.TICKETS).spot(),
                         "tickets: off",

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.BothVersions;
+import io.millrace.proxy.testing.EachVersion;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
@@ -139,8 +139,8 @@ final class RouteKeysIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void aTrustedProxyReportsSchemeAndSource(BothVersions http) throws Exception {
+    @EnumSource(names = {"HTTP_1", "HTTP_2"})
+    void aTrustedProxyReportsSchemeAndSource(EachVersion http) throws Exception {
         assertThat(http.get(node, "/who?a").headers().get("location"))
                 .startsWith("http://")
                 .endsWith(":" + node.web().getPort() + "/who?a");
@@ -148,7 +148,7 @@ final class RouteKeysIT {
                         .body())
                 .isEqualTo("office https");
 
-        BothVersions.Reply forwarded = http.get(node, "/who", PROTO, "https");
+        EachVersion.Reply forwarded = http.get(node, "/who", PROTO, "https");
         assertThat(forwarded.body()).isEqualTo("/who");
         assertThat(forwarded.headers()).containsEntry("x-scheme", "https");
     }
@@ -166,8 +166,8 @@ final class RouteKeysIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void theHostHeaderIsAlsoTheAuthorityOfHttp2(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void theHostHeaderIsAlsoTheAuthorityOfHttp2(EachVersion http) throws Exception {
         assertThat(http.get(node, "/host", PROTO, "https").body()).isEqualTo("named");
     }
 

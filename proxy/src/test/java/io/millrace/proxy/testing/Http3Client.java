@@ -31,6 +31,7 @@ import io.netty.handler.codec.quic.QuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamResetException;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
+import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -202,7 +203,7 @@ public final class Http3Client implements AutoCloseable {
         public Call headers(String... pairs) {
             Http3Headers headers = new DefaultHttp3Headers(false);
             for (int i = 0; i < pairs.length; i += 2) {
-                headers.add(pairs[i], pairs[i + 1]);
+                headers.add(AsciiString.of(pairs[i]), AsciiString.of(pairs[i + 1]));
             }
             stream.writeAndFlush(new DefaultHttp3HeadersFrame(headers));
             return this;

@@ -5,11 +5,13 @@ import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
+import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -32,8 +34,10 @@ public final class TestNode implements AutoCloseable {
     private final int workers;
     private final Set<Long> threads;
     private boolean stopped;
+    private String text;
 
-    private TestNode(Node node, int workers, Set<Long> threads) {
+    private TestNode(Node node, int workers, Set<Long> threads, String text) {
+        this.text = text;
         this.node = node;
         this.workers = workers;
         this.threads = threads;
@@ -46,31 +50,31 @@ public final class TestNode implements AutoCloseable {
 
     /** Starts with {@code workers} event loops. */
     public static TestNode start(int workers, String text) throws Exception {
-        return start(workers, config(workers, text));
+        return start(workers, config(workers, text), text);
     }
 
     /** Starts a node that stands in {@code zone}. */
     public static TestNode startIn(String zone, String text) throws Exception {
-        return start(1, config(1, ", zone: " + zone, text));
+        return start(1, config(1, ", zone: " + zone, text), text);
     }
 
     /** Starts one worker with this {@code node.memory-budget}. */
     public static TestNode startWithBudget(String budget, String text) throws Exception {
-        return start(1, config(1, ", memory-budget: " + budget, text));
+        return start(1, config(1, ", memory-budget: " + budget, text), text);
     }
 
     /** Starts a node that has a state directory until its first reload. */
     public static TestNode startWithState(Path directory, String text) throws Exception {
-        return start(1, config(1, ", state-dir: " + directory, text));
+        return start(1, config(1, ", state-dir: " + directory, text), text);
     }
 
-    private static TestNode start(int workers, Config config) throws Exception {
+    private static TestNode start(int workers, Config config, String text) throws Exception {
         Set<Long> before = threadIds();
         Node node = Node.start(config);
         Set<Long> own = threadIds();
         own.removeAll(before);
         LoopTurns.running(node);
-        return new TestNode(node, workers, own);
+        return new TestNode(node, workers, own, text);
     }
 
     /** Errors: {@link AssertionError} with all problems when the text is not a valid configuration. */
@@ -88,8 +92,24 @@ public final class TestNode implements AutoCloseable {
         throw new AssertionError(result + " in\n" + whole);
     }
 
-    public void reload(String text) throws Exception {
-        node.reload(config(workers, text));
+    public void reload(String next) throws Exception {
+        node.reload(config(workers, next));
+        text = next;
+    }
+
+    /** Makes the first http listener an https one with HTTP/3, or an http one again. */
+    void serveHttp3(boolean on) throws IOException {
+        Path pem = Files.createTempFile("http3", ".pem");
+        try {
+            X509Bundle bundle = Certificates.ecdsa("a", "a.test");
+            Files.writeString(pem, bundle.getCertificatePathPEM() + bundle.getPrivateKeyPEM());
+            String https = "$1protocol: https$1http3: on$1tls: { certificates: " + pem + " }";
+            node.reload(config(workers, on ? text.replaceFirst("(\\n +|, )protocol: http\\b", https) : text));
+        } catch (Exception e) {
+            throw new IOException(e);
+        } finally {
+            Files.delete(pem);
+        }
     }
 
     public Node node() {

@@ -88,7 +88,11 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
             leave();
             listener.httpCounters().http3().dropped().increment();
         } else if (cause instanceof SSLException) {
-            refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(cause));
+            // BoringSSL's reason is in the outer message. The cause has only quiche's code.
+            refuse(
+                    EntranceFailure.HANDSHAKE_FAILED,
+                    HandshakeProblem.ofClient(
+                            cause.getMessage() == null ? cause : new SSLException(cause.getMessage())));
         } else {
             fail(EntranceFailure.CLIENT_GONE);
         }

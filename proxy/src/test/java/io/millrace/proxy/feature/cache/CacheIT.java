@@ -6,7 +6,7 @@ import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Answers;
-import io.millrace.proxy.testing.BothVersions;
+import io.millrace.proxy.testing.EachVersion;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
@@ -61,16 +61,16 @@ final class CacheIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void servesAHitWithTheEditsOfItsOwnRequest(BothVersions version) throws IOException {
+    @EnumSource(EachVersion.class)
+    void servesAHitWithTheEditsOfItsOwnRequest(EachVersion version) throws IOException {
         site.respond("one", FRESH);
         assertThat(version.get(site.node, path, "x-who", "first").headers().get("cache-status"))
                 .matches("millrace; fwd=uri-miss; fwd-status=200; ttl=\\d+; stored");
-        BothVersions.Reply hit = version.get(site.node, path, "x-who", "second");
+        EachVersion.Reply hit = version.get(site.node, path, "x-who", "second");
         assertThat(hit.body()).isEqualTo("one");
         assertThat(hit.headers()).containsEntry("x-asked", path + " second").containsKeys("age", "date");
         assertThat(hit.headers().get("cache-status")).matches("millrace; hit; ttl=\\d+");
-        BothVersions.Reply head = version.send(site.node, "HEAD", path);
+        EachVersion.Reply head = version.send(site.node, "HEAD", path);
         assertThat(head.headers()).containsEntry("content-length", "3");
         assertThat(site.requests).hasSize(1);
     }

@@ -90,7 +90,7 @@ final class FrontendTranslator {
         BindOptions options = new BindOptions(line, Words.from(words, 1), model);
         for (String text : (words.isEmpty() ? "" : words.get(0)).split(",", -1)) {
             if (text.matches("quic[46]@.*")) {
-                out.differs(line, "HTTP/3 is left out; clients use HTTP/2 or HTTP/1.1");
+                out.differs(line, "left out; to serve HTTP/3, add http3: on to the https listener");
                 continue;
             }
             for (HaproxyAddress address : addresses(HaproxyAddress.parse(text))) {

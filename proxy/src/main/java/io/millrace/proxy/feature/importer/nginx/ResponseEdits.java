@@ -113,7 +113,7 @@ final class ResponseEdits {
         }
         String value = value(header, text);
         if (name.equalsIgnoreCase("Alt-Svc") && text.start().startsWith("h3")) {
-            draft.differsInGeneral(header, "left out, because Millrace has no HTTP/3");
+            draft.differsInGeneral(header, "left out; a listener with http3: on sends its own");
         } else if (value != null && name.matches("(?i)content-type|etag|last-modified")) {
             put(header.arg(2).equals("always"), "set", name, value);
         } else if (value != null && !value.isEmpty()) {

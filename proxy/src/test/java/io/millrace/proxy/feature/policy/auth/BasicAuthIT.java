@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import static io.millrace.proxy.testing.BothVersions.HTTP_1;
+import static io.millrace.proxy.testing.EachVersion.HTTP_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +8,8 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.BothVersions;
-import io.millrace.proxy.testing.BothVersions.Reply;
+import io.millrace.proxy.testing.EachVersion;
+import io.millrace.proxy.testing.EachVersion.Reply;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
@@ -70,8 +70,8 @@ final class BasicAuthIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void admitsOnlyAKnownUserWithTheRightPassword(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void admitsOnlyAKnownUserWithTheRightPassword(EachVersion http) throws Exception {
         String valid = basic("ann:sé:cret");
         assertThat(http.get(node, "/", AUTHORIZATION, valid, "x-user", "root").body())
                 .isEqualTo("[ann]");

@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import static io.millrace.proxy.testing.BothVersions.HTTP_1;
+import static io.millrace.proxy.testing.EachVersion.HTTP_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.BothVersions;
-import io.millrace.proxy.testing.BothVersions.Reply;
+import io.millrace.proxy.testing.EachVersion;
+import io.millrace.proxy.testing.EachVersion.Reply;
 import io.millrace.proxy.testing.Fields;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
@@ -72,8 +72,8 @@ final class ForwardAuthIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void describesTheRequestAndCopiesOnlyTheServicesHeaders(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void describesTheRequestAndCopiesOnlyTheServicesHeaders(EachVersion http) throws Exception {
         Reply reply = http.send(
                 node,
                 "DELETE",
@@ -97,7 +97,7 @@ final class ForwardAuthIT {
         assertThat(asked.get(0).method() + " " + asked.get(0).target()).isEqualTo("GET /verify");
         assertThat(sent.one("Cookie")).isEqualTo("s=old");
         assertThat(sent.one("X-Forwarded-Method")).isEqualTo("DELETE");
-        assertThat(sent.one("X-Forwarded-Proto")).isEqualTo("http");
+        assertThat(sent.one("X-Forwarded-Proto")).isEqualTo(http.scheme());
         assertThat(sent.one("X-Forwarded-Host")).isEqualTo(sent.one("Host"));
         assertThat(sent.one("X-Forwarded-Uri")).isEqualTo("/a%20b?c");
         assertThat(sent.one("X-Forwarded-For")).isEqualTo("127.0.0.1");
@@ -109,8 +109,8 @@ final class ForwardAuthIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void theServiceSeesTheClientsCredentialsAndTheBackendOnlyTheServices(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void theServiceSeesTheClientsCredentialsAndTheBackendOnlyTheServices(EachVersion http) throws Exception {
         node.reload(file("timeout: 1m").replace("Remote-Groups", "authorization, X-Api-Key, Cookie"));
         String[] headers = {"authorization", "Bearer outer", "x-api-key", "k", "cookie", "s=1", "remote-user", "root"};
 
@@ -143,8 +143,8 @@ final class ForwardAuthIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void passesOtherResponsesToTheClientOrRedirectsToSignIn(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void passesOtherResponsesToTheClientOrRedirectsToSignIn(EachVersion http) throws Exception {
         verdict = """
                 HTTP/1.1 302 Found\r
                 Location: https://id.test/\r
@@ -169,7 +169,7 @@ final class ForwardAuthIT {
 
         node.reload(file("sign-in: 'https://id.test/start?a=1'"));
         assertThat(http.get(node, "/x?y=%26&z").headers().get("location"))
-                .startsWith("https://id.test/start?a=1&rd=http%3A%2F%2F")
+                .startsWith("https://id.test/start?a=1&rd=" + http.scheme() + "%3A%2F%2F")
                 .endsWith("%2Fx%3Fy%3D%2526%26z");
         assertThat(app.connections()).isEmpty();
     }

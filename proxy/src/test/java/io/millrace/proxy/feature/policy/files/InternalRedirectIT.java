@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.config.RouteActionsConfigTest;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.BothVersions;
+import io.millrace.proxy.testing.EachVersion;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -87,13 +87,13 @@ final class InternalRedirectIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"HTTP_1, /", "HTTP_2, /", "HTTP_1, /cached", "HTTP_2, /cached"})
-    void servesTheFileWithTheKeptHeaders(BothVersions version, String path) throws IOException {
+    @CsvSource({"HTTP_1, /", "HTTP_2, /", "HTTP_3, /", "HTTP_1, /cached", "HTTP_2, /cached", "HTTP_3, /cached"})
+    void servesTheFileWithTheKeptHeaders(EachVersion version, String path) throws IOException {
         response = Answers.ok(
                 "placeholder",
                 TO_FILE + "Content-Type: a/b\r\nContent-Disposition: attachment\r\n"
                         + "Set-Cookie: a=1\r\nCache-Control: private\r\nETag: \"x\"\r\nContent-Encoding: gzip\r\n");
-        BothVersions.Reply reply = version.get(node, path);
+        EachVersion.Reply reply = version.get(node, path);
         assertThat(reply.body()).isEqualTo("the file");
         assertThat(reply.headers())
                 .containsEntry("content-type", "a/b")

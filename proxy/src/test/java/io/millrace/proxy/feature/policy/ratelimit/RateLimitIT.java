@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
-import static io.millrace.proxy.testing.BothVersions.HTTP_1;
+import static io.millrace.proxy.testing.EachVersion.HTTP_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.BothVersions;
-import io.millrace.proxy.testing.BothVersions.Reply;
+import io.millrace.proxy.testing.EachVersion;
+import io.millrace.proxy.testing.EachVersion.Reply;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import java.nio.file.Files;
@@ -63,8 +63,8 @@ final class RateLimitIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void aRateLimitCountsEachNetworkAndSurvivesAReload(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void aRateLimitCountsEachNetworkAndSurvivesAReload(EachVersion http) throws Exception {
         assertThat(http.get(node, "/api", FORWARDED_FOR, "2001:db8::1").status())
                 .isEqualTo(200);
         assertThat(http.get(node, "/api", FORWARDED_FOR, "2001:db8::2").status())
@@ -81,8 +81,8 @@ final class RateLimitIT {
     }
 
     @ParameterizedTest
-    @EnumSource(BothVersions.class)
-    void aRequestCountsOnceAgainstTheRateLimitOfEachOfItsReadings(BothVersions http) throws Exception {
+    @EnumSource(EachVersion.class)
+    void aRequestCountsOnceAgainstTheRateLimitOfEachOfItsReadings(EachVersion http) throws Exception {
         reload("rate-limit: { rate: 5/h }", "rate-limit: { rate: 3/h }", "rate-limit: { rate: 2/h }");
 
         assertThat(http.get(node, ORDER).body()).isEqualTo("beta");

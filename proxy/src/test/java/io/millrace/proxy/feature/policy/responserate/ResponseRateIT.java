@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.BothVersions;
+import io.millrace.proxy.testing.EachVersion;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -147,7 +147,7 @@ final class ResponseRateIT {
 
     @ParameterizedTest
     @CsvSource({"HTTP_1, plain", "HTTP_2, plain", "HTTP_1, redirect", "HTTP_2, redirect"})
-    void theEndWaitsForTheHeldPartOfTheBody(BothVersions version, String name) throws IOException {
+    void theEndWaitsForTheHeldPartOfTheBody(EachVersion version, String name) throws IOException {
         assertThat(version.get(node, "/small/" + name).body()).isEqualTo(SMALL);
     }
 
