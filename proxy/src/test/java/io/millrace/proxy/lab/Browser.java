@@ -41,13 +41,13 @@ public final class Browser implements AutoCloseable {
     private final ChildProcess driver;
     private final String session;
 
-    private Browser(Path profile) throws IOException {
+    private Browser(Path profile, List<String> quicArguments) throws IOException {
         this.profile = profile;
         driver = new ChildProcess(Map.of("HOME", profile.toString()), Programs.chromedriver(), "--port=0");
         String line = driver.awaitLine(said -> said.contains(STARTED));
         String port = line.substring(line.indexOf(STARTED) + STARTED.length()).replace(".", "");
         String root = "http://127.0.0.1:" + port + "/session";
-        Map<String, Object> options = Map.of("binary", Programs.chromium(), "args", arguments(profile));
+        Map<String, Object> options = Map.of("binary", Programs.chromium(), "args", arguments(profile, quicArguments));
         Map<String, Object> wanted =
                 Map.of("alwaysMatch", Map.of("goog:chromeOptions", options, "acceptInsecureCerts", true));
         session = root + "/"
@@ -55,20 +55,38 @@ public final class Browser implements AutoCloseable {
     }
 
     public static Browser start() throws IOException {
-        return new Browser(Files.createTempDirectory("browser"));
+        return new Browser(Files.createTempDirectory("browser"), List.of("--disable-quic"));
     }
 
-    private static List<String> arguments(Path profile) {
+    /**
+     * Starts a browser that finds {@code host} at 127.0.0.1, and uses QUIC once an Alt-Svc header offers it.
+     *
+     * <p>Why: QUIC needs a certificate from a public root, except for the hosts of {@code --origin-to-force-quic-on}.
+     * Naming an unused port there grants the exception and forces nothing.
+     *
+     * @param keyHash the SHA-256 of the certificate's public key, in Base64
+     */
+    static Browser startWithQuic(String host, String keyHash) throws IOException {
+        return new Browser(
+                Files.createTempDirectory("browser"),
+                List.of(
+                        "--no-proxy-server",
+                        "--host-resolver-rules=MAP " + host + " 127.0.0.1, MAP * ~NOTFOUND",
+                        "--origin-to-force-quic-on=" + host + ":1",
+                        "--ignore-certificate-errors-spki-list=" + keyHash));
+    }
+
+    private static List<String> arguments(Path profile, List<String> quicArguments) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--headless=new",
                 "--disable-gpu",
-                "--disable-quic",
                 "--no-first-run",
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
                 "--hide-scrollbars",
                 "--user-data-dir=" + profile));
+        arguments.addAll(quicArguments);
         if (System.getProperty("user.name").equals("root")) {
             arguments.add("--no-sandbox");
         }

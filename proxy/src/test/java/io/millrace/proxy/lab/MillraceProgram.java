@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class MillraceProgram implements AutoCloseable {
     private static final Path LAUNCHER =
             Path.of("..", "bin", "millrace").toAbsolutePath().normalize();
-    private static final Pattern LISTENER = Pattern.compile("listener web .*127\\.0\\.0\\.1:(\\d+)");
+    private static final Pattern LISTENER = Pattern.compile("listener web .*(?:127\\.0\\.0\\.1|0\\.0\\.0\\.0):(\\d+)");
 
     /** The least CPU time for a process that lives for seconds. */
     static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dmillrace.rehearsal.exchanges=0";

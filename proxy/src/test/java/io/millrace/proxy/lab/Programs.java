@@ -75,6 +75,19 @@ final class Programs {
         return find("chromedriver", "chromium-driver");
     }
 
+    static String gtlsclient() {
+        return find("gtlsclient", "ngtcp2-client");
+    }
+
+    /** The Python that has aioquic. Skips the test if .ci/common has not installed it. */
+    static String aioquicPython() {
+        Path python = CI_CACHE.resolve("aioquic/bin/python");
+        Assumptions.assumeTrue(
+                Files.isExecutable(python),
+                python + " is missing (expected: conda-forge's aioquic, which .ci/run installs with micromamba)");
+        return python.toString();
+    }
+
     static String node() {
         return find("node", "nodejs");
     }
