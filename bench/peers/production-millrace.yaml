@@ -15,6 +15,14 @@ listeners:
     access-log: { to: @WORK@/@NAME@-access.log }
     forwarded: { host: false, request-id: false }
     pool: backend
+@IF_HTTP3@  - name: h3
+@IF_HTTP3@    bind: 127.0.0.1:@HTTP3@
+@IF_HTTP3@    protocol: https
+@IF_HTTP3@    http3: on
+@IF_HTTP3@    tls: { certificates: [ { certificate: @WORK@/server.pem, key: @WORK@/server.key } ] }
+@IF_HTTP3@    access-log: { to: @WORK@/@NAME@-access.log }
+@IF_HTTP3@    forwarded: { host: false, request-id: false }
+@IF_HTTP3@    pool: backend
 pools:
   - name: backend
     health-check: { type: http, path: /healthz }

@@ -45,6 +45,7 @@ final class Comparison {
         try (Server backend = lab.startBackend()) {
             progress.accept("backend runs as process " + backend.pid());
             measureRunning(Door.Group.PRODUCTION, lab::startProduction);
+            measureRunning(Door.Group.HTTP3, lab::startHttp3);
             measureRunning(Door.Group.CONTENT, lab::startContent);
             measureRunning(Door.Group.MINIMAL, contender -> lab.start(contender, lab.backendPort(), ""));
             for (int round = 1; round <= lab.settings().rounds(); round++) {

@@ -44,6 +44,11 @@ interface Contender {
         throw new CannotCompare(name() + " has no configuration for the content workloads");
     }
 
+    /** Starts a process for the production workload with HTTP/3 on; only for those that have {@link Door#HTTP3}. */
+    default Server startHttp3(Lab lab) {
+        throw new CannotCompare(name() + " has no configuration for HTTP/3");
+    }
+
     /** True when it can take traffic for that door. */
     default boolean has(Door door) {
         return doors().contains(door.plain());

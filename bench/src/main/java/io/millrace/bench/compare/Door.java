@@ -24,13 +24,15 @@ enum Door {
     STATIC_TLS,
     COMPRESSION,
     CACHE,
-    CACHE_TLS;
+    CACHE_TLS,
+    HTTP3;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
         MINIMAL,
         PRODUCTION,
-        CONTENT
+        CONTENT,
+        HTTP3
     }
 
     Group group() {
@@ -38,6 +40,7 @@ enum Door {
             case HTTP, TCP, TCP_HALF_CLOSE, HTTP_BULK, TCP_BULK, H2, TLS, POLICIES -> Group.MINIMAL;
             case PRODUCTION, PRODUCTION_TLS -> Group.PRODUCTION;
             case STATIC, STATIC_TLS, COMPRESSION, CACHE, CACHE_TLS -> Group.CONTENT;
+            case HTTP3 -> Group.HTTP3;
         };
     }
 

@@ -53,7 +53,7 @@ final class Lab implements AutoCloseable {
      * @param tree the folder that holds {@code bench/peers}
      * @param proxyCore the processor that the proxies have for themselves
      * @param loadCore the processor of load generator and backend
-     * @param firstPort the first of the ports that are used: ten, and fifteen for each contender
+     * @param firstPort the first of the ports that are used: ten, and sixteen for each contender
      */
     Lab(Settings settings, Path tree, int proxyCore, int loadCore, int firstPort) {
         this.settings = settings;
@@ -190,6 +190,11 @@ final class Lab implements AutoCloseable {
     /** Starts a contender for the content workloads and waits until it listens. */
     Server startContent(Contender contender) {
         return awaitReady(contender, contender.startContent(this));
+    }
+
+    /** Starts a contender for HTTP/3 and waits until its TCP port of the same number listens. */
+    Server startHttp3(Contender contender) {
+        return awaitReady(contender, contender.startHttp3(this));
     }
 
     /** Empties the access logs of a contender, which would otherwise grow by gigabytes and be written to disk during the runs of others. */

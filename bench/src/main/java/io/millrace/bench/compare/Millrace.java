@@ -55,6 +55,9 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/feature/cache"))) {
             doors.addAll(Door.select(EnumSet.allOf(Door.class), Door.Group.CONTENT));
         }
+        if (Files.exists(tree.resolve("docs/traffic/HTTP3.md"))) {
+            doors.add(Door.HTTP3);
+        }
         return doors;
     }
 
@@ -97,14 +100,25 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         return launch(lab, "content-millrace.yaml", lab.backendPort(), "", Door.Group.CONTENT);
     }
 
+    @Override
+    public Server startHttp3(Lab lab) {
+        return launch(lab, "production-millrace.yaml", lab.productionPort(), "", Door.Group.HTTP3);
+    }
+
     private Server launch(Lab lab, String template, int backendPort, String jvmOptions, Door.Group group) {
         Map<String, String> environment = new HashMap<>();
         environment.put("MILLRACE_JVM_OPTS", (flags + " " + jvmOptions).trim());
         if (!java.isEmpty()) {
             environment.put("MILLRACE_JAVA", java);
         }
-        Path file = lab.fill(
-                template, name, backendPort, Map.of("TRANSPORT", transport, "IF_POLICIES", hasPolicies() ? "" : "#"));
+        Map<String, String> own = Map.of(
+                "TRANSPORT",
+                transport,
+                "IF_POLICIES",
+                hasPolicies() ? "" : "#",
+                "IF_HTTP3",
+                group == Door.Group.HTTP3 ? "" : "#");
+        Path file = lab.fill(template, name, backendPort, own);
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
         return lab.launchProxy(name, command, environment, Door.select(doors(), group));
     }

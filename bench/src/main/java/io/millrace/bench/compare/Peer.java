@@ -34,6 +34,9 @@ record Peer(String name, Kind kind, String program) implements Contender {
         if (kind == Kind.HAPROXY) {
             doors.removeIf(door -> door.group() == Door.Group.CONTENT);
         }
+        if (kind == Kind.HAPROXY || !Commands.output(10, List.of(program, "-V")).contains("--with-http_v3_module")) {
+            doors.remove(Door.HTTP3);
+        }
         return doors;
     }
 
@@ -59,6 +62,11 @@ record Peer(String name, Kind kind, String program) implements Contender {
         return launch(lab, "content-", lab.backendPort(), Door.Group.CONTENT);
     }
 
+    @Override
+    public Server startHttp3(Lab lab) {
+        return launch(lab, "production-", lab.productionPort(), Door.Group.HTTP3);
+    }
+
     private Server launch(Lab lab, String templatePrefix, int backendPort, Door.Group group) {
         List<String> command = switch (kind) {
             case HAPROXY -> {
@@ -66,7 +74,8 @@ record Peer(String name, Kind kind, String program) implements Contender {
                 yield List.of(program, "-db", "-f", file.toString());
             }
             case NGINX -> {
-                Map<String, String> own = Map.of("LOAD_STREAM", loadStreamModule());
+                Map<String, String> own =
+                        Map.of("LOAD_STREAM", loadStreamModule(), "IF_HTTP3", group == Door.Group.HTTP3 ? "" : "#");
                 Path file = lab.fill(templatePrefix + "nginx.conf", name, backendPort, own);
                 // Some builds default to a group "nobody", which Debian lacks. Without root, nginx ignores the
                 // directive.

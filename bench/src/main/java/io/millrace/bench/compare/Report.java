@@ -83,7 +83,7 @@ final class Report {
         return table.toString();
     }
 
-    /** One row for each contender with all figures of a study, and the runs with errors or a rate that was not held. */
+    /** One row for each contender with all figures of a study, the ratio to each peer, and the runs with errors or a rate that was not held. */
     String detail(Study study) {
         List<String> header = new ArrayList<>(List.of(study.title()));
         study.figures().forEach(figure -> header.add(figure.title()));
@@ -98,6 +98,15 @@ final class Report {
             table.row(row);
         }
         StringBuilder text = new StringBuilder(table.toString());
+        Figure first = study.figures().get(0);
+        for (String ours : summary.contenders(Contender.Side.OURS)) {
+            for (String peer : summary.contenders(Contender.Side.PEER)) {
+                PairedRatio ratio = summary.ratio(study.name(), ours, peer, first);
+                if (Double.isFinite(ratio.median())) {
+                    text.append(ours + " / " + peer + ": " + ratio.text() + "\n");
+                }
+            }
+        }
         summary.errors(study.name())
                 .forEach(error -> text.append("Errors of ").append(error).append('\n'));
         summary.missedRates(study.name())

@@ -15,6 +15,7 @@ final class Studies {
             new ProductionStudy("varied-tls", "Varied requests, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, true),
             new ProductionStudy("varied-h2", "Varied requests, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, true),
             new Latency("production-latency", "Varied requests at a fixed rate", Door.PRODUCTION, "http1"),
+            new Http3Study("production-h3", "Production, HTTP/3"),
             new ContentStudy("static-8k-http1", "Static file of 8 KB, HTTP/1.1", Door.STATIC, "8k"),
             new ContentStudy("static-8k-h2", "Static file of 8 KB, HTTP/2 over TLS", Door.STATIC_TLS, "8k"),
             new ContentStudy("static-1m-http1", "Static file of 1 MB, HTTP/1.1", Door.STATIC, "1m"),

@@ -73,8 +73,15 @@ record Summary(List<Run> runs) {
 
     /** A contender over the best peer, round by round: above 1 is ahead where more is better, below 1 where less is. */
     PairedRatio ratio(String study, String contender, Figure figure) {
-        double[] own = values(study, contender, figure);
-        double[] peer = valuesOfBestPeer(study, figure);
+        return paired(values(study, contender, figure), valuesOfBestPeer(study, figure));
+    }
+
+    /** A contender over one peer, round by round. */
+    PairedRatio ratio(String study, String contender, String peer, Figure figure) {
+        return paired(values(study, contender, figure), values(study, peer, figure));
+    }
+
+    private static PairedRatio paired(double[] own, double[] peer) {
         return PairedRatio.of(IntStream.range(0, Math.min(own.length, peer.length))
                 .mapToDouble(round -> own[round] / peer[round])
                 .toArray());

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CompareIT {
     private static final List<String> STUDIES = List.of(
             "production-h2",
+            "production-h3",
             "static-1m-h2",
             "json-browser",
             "cache-http1",

@@ -117,6 +117,20 @@ class SummaryTest {
     }
 
     @Test
+    void theDetailsHaveTheRatioToEachPeerThatTookPart() {
+        runs.add(run("production-h3", "millrace", OURS, 1, Figure.PER_CPU_SECOND, 300));
+        runs.add(run("production-h3", "nginx", PEER, 1, Figure.PER_CPU_SECOND, 400));
+        runs.add(run("production-h3", "caddy", PEER, 1, Figure.PER_CPU_SECOND, 200));
+        runs.add(run("production-h2", "haproxy", PEER, 1, Figure.PER_CPU_SECOND, 500));
+
+        String text = new Report(Studies.all(), new Summary(runs)).text();
+
+        assertThat(text.lines())
+                .filteredOn(line -> line.startsWith("millrace / "))
+                .containsExactly("millrace / nginx: 0.75", "millrace / caddy: 1.50");
+    }
+
+    @Test
     void aRoundThatDidNotHoldItsRateIsNamedThoughTheOthersDid() {
         for (int round = 1; round <= 3; round++) {
             runs.add(run("http-latency", "millrace", OURS, round, Figure.HELD, round == 2 ? 0 : 1));
