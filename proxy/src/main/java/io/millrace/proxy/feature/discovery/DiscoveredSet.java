@@ -29,6 +29,12 @@ final class DiscoveredSet {
     private static final int MAX_NAMED = 5;
     private static final int MAX_PROBLEM_LENGTH = 600;
 
+    /** How long the report of a source that has come back must stand before it replaces endpoints that work. */
+    private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Each other report extends the probation, up to this, because a busy service never stands still. */
+    private static final long LONGEST_PROBATION_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final String pool;
     private final DiscoveryConfig.PoolDiscovery settings;
     private final CountDownLatch heard = new CountDownLatch(1);
@@ -40,6 +46,11 @@ final class DiscoveredSet {
     /** Whether {@link #endpoints} follow from {@link #reported}. */
     private boolean current;
 
+    /** Whether the pool has had to do without its source since the last report. */
+    private boolean missed;
+
+    private long returnedNanos;
+    private long changedNanos;
     private boolean fromSource;
     private boolean held;
     private @Nullable String refusal;
@@ -51,6 +62,7 @@ final class DiscoveredSet {
         this.settings = settings;
         this.endpoints = initial;
         this.confirmedNanos = nowNanos;
+        this.returnedNanos = nowNanos - LONGEST_PROBATION_NANOS;
     }
 
     String pool() {
@@ -81,7 +93,11 @@ final class DiscoveredSet {
         if (recovered) {
             LOG.info("discovery of pool {}: {} works again", pool, source());
         }
-        current &= instances.equals(reported);
+        boolean same = instances.equals(reported);
+        returnedNanos = missed && settings.source().mayReplay() ? nowNanos : returnedNanos;
+        changedNanos = missed || !same ? nowNanos : changedNanos;
+        missed = false;
+        current &= same;
         reported = instances;
         reportedNanos = nowNanos;
         confirmedNanos = current ? nowNanos : confirmedNanos;
@@ -96,7 +112,13 @@ final class DiscoveredSet {
             LOG.warn("discovery of pool {}: {}; it keeps its {} endpoints", pool, text, endpoints.size());
         }
         failure = text;
+        missed = true;
         heard.countDown();
+    }
+
+    /** Whether the source has just come back, so that its last report may be an old one. */
+    synchronized boolean onProbation(long nowNanos) {
+        return nowNanos - returnedNanos < LONGEST_PROBATION_NANOS && nowNanos - changedNanos < PROBATION_NANOS;
     }
 
     /** Waits for the first report or failure. */
@@ -105,24 +127,23 @@ final class DiscoveredSet {
     }
 
     /**
-     * Takes over the last report, unless it is too large or would leave a working pool empty.
+     * Takes over the last report, unless it is too large, or endpoints that work would give way to an empty or possibly old set.
      *
      * @param room how many endpoints the node has room for in this pool
      * @param stillServe whether one of these endpoints passes its check
      * @return how many endpoints were added, removed or changed
      */
-    synchronized int settle(int room, Predicate<List<Instance>> stillServe) {
+    synchronized int settle(int room, Predicate<List<Instance>> stillServe, long nowNanos) {
+        missed |= reported == null;
         if (current || reported == null) {
             return 0;
         }
         List<Instance> next =
                 EndpointSets.next(endpoints, reported, !(settings.source() instanceof SourceConfig.OfFile));
         String tooLarge = tooLarge(next, room);
-        held = tooLarge == null
-                && EndpointSets.isEmpty(next)
-                && !EndpointSets.isEmpty(endpoints)
-                && stillServe.test(endpoints);
-        String why = held ? "the source reports no ready endpoint, but the known ones still work" : tooLarge;
+        String doubt = doubt(next, nowNanos);
+        held = tooLarge == null && doubt != null && !EndpointSets.isEmpty(endpoints) && stillServe.test(endpoints);
+        String why = held ? doubt : tooLarge;
         if (why != null && !why.equals(refusal)) {
             LOG.warn("discovery of pool {}: {}; it keeps its {} endpoints", pool, why, endpoints.size());
         }
@@ -139,6 +160,15 @@ final class DiscoveredSet {
         int changes = logChanges(next);
         endpoints = next;
         return changes;
+    }
+
+    private @Nullable String doubt(List<Instance> next, long nowNanos) {
+        if (EndpointSets.isEmpty(next)) {
+            return "the source reports no ready endpoint, but the known ones still work";
+        }
+        return onProbation(nowNanos) && !next.equals(endpoints)
+                ? "the source has just come back, and may still report an old set"
+                : null;
     }
 
     private @Nullable String tooLarge(List<Instance> next, int room) {

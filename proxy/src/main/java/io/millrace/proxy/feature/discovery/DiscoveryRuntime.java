@@ -235,7 +235,7 @@ final class DiscoveryRuntime {
         for (Running each : of.pools().values()) {
             DiscoveredSet set = each.set();
             room += set.endpoints().size();
-            int changes = set.settle(room, known -> anyServes(set.pool(), known));
+            int changes = set.settle(room, known -> anyServes(set.pool(), known), NanoClock.now());
             room -= set.endpoints().size();
             each.changes().add(changes);
             any |= changes > 0;

@@ -13,7 +13,8 @@ record DiscoveryStatus(
         @JsonPropertyDescription("What is looked up, such as kubernetes prod/shop")
         String source,
 
-        @JsonPropertyDescription("ok, waiting (for the first response), failing, or held (an empty set is held back)")
+        @JsonPropertyDescription(
+                "ok, waiting (for the first response), failing, or held (an empty or possibly old set is held back)")
         String state,
 
         @JsonPropertyDescription("Whether the age is above stale-after")

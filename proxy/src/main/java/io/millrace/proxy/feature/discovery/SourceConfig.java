@@ -19,6 +19,11 @@ sealed interface SourceConfig {
     /** Creates the source, which has its set confirmed at least once in {@code confirmEvery}. */
     EndpointSource open(Duration confirmEvery, RegistryClients clients);
 
+    /** Whether a restarted server may report old sets, as Consul does while it replays its Raft log. */
+    default boolean mayReplay() {
+        return this instanceof OfConsul || this instanceof OfSrv;
+    }
+
     /** An HTTP API. The files are read for each request. */
     record Server(
             URI url, @Nullable Path tokenFile, @Nullable Path caFile) {}

@@ -65,6 +65,10 @@ final class SourceThread {
                 onNews.run();
             }
             pauseNanos = source.pauseNanos();
+            if (set.onProbation(NanoClock.now())) {
+                // An old DNS answer must be corrected in time, whatever its TTL.
+                pauseNanos = Math.min(pauseNanos, FIRST_WAIT_NANOS);
+            }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {

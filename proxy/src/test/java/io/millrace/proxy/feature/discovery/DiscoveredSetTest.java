@@ -24,7 +24,19 @@ class DiscoveredSetTest {
             Map.of(),
             ViaConfig.NONE);
 
-    private final DiscoveredSet set = new DiscoveredSet("web", SETTINGS, List.of(), 0);
+    private static final SourceConfig SRV = new SourceConfig.OfSrv(
+            "shop.test",
+            List.of(),
+            null,
+            new NamePolicy(
+                    List.of(),
+                    NamePolicy.Families.BOTH,
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(1)));
+
+    private DiscoveredSet set = new DiscoveredSet("web", SETTINGS, List.of(), 0);
     private boolean serving = true;
     private int room = 20_000;
 
@@ -38,7 +50,19 @@ class DiscoveredSetTest {
 
     private int report(long second, Instance... instances) {
         set.onReport(List.of(instances), second * SECOND);
-        return set.settle(room, known -> serving);
+        return settle(second);
+    }
+
+    private int settle(long second) {
+        return set.settle(room, known -> serving, second * SECOND);
+    }
+
+    private void startWithSrv(Instance... stored) {
+        set = new DiscoveredSet(
+                "web",
+                new DiscoveryConfig.PoolDiscovery(SRV, SETTINGS.staleAfter(), Map.of(), ViaConfig.NONE),
+                List.of(stored),
+                0);
     }
 
     @Test
@@ -71,7 +95,7 @@ class DiscoveredSetTest {
                 .returns("held", DiscoveryStatus::state)
                 .returns(true, DiscoveryStatus::stale);
         serving = false;
-        assertThat(set.settle(room, known -> serving)).isEqualTo(2);
+        assertThat(settle(31)).isEqualTo(2);
         assertThat(set.status(31 * SECOND))
                 .returns("ok", DiscoveryStatus::state)
                 .returns(false, DiscoveryStatus::stale);
@@ -117,6 +141,51 @@ class DiscoveredSetTest {
         assertThat(set.status(0).problem()).contains("in all pools");
         assertThat(set.endpoints()).containsExactly(at(1));
         room = 2;
-        assertThat(set.settle(room, known -> true)).isOne();
+        assertThat(settle(3)).isOne();
+    }
+
+    @Test
+    void anOldSetFromARestartedServerNeverReplacesEndpointsThatWork() {
+        startWithSrv();
+        report(0, at(3));
+        set.onFailure("down");
+
+        assertThat(report(10, at(1))).isZero();
+        assertThat(set.status(10 * SECOND).state()).isEqualTo("held");
+        assertThat(report(11, at(3), at(4))).isZero();
+        assertThat(settle(12)).isZero();
+        assertThat(settle(13)).isOne();
+        assertThat(report(15, at(4))).isOne();
+    }
+
+    @Test
+    void theProbationOfABusyServiceEnds() {
+        startWithSrv(at(1));
+        set.onFailure("down");
+
+        for (int second = 10; second < 15; second++) {
+            assertThat(report(second, at(second))).isZero();
+        }
+        assertThat(report(15, at(15))).isEqualTo(2);
+    }
+
+    @Test
+    void aStoredSetIsProtectedOnlyOnceItIsInUseAndWhileItWorks() {
+        startWithSrv(at(1));
+        assertThat(report(0, at(2))).isEqualTo(2);
+
+        startWithSrv(at(1));
+        settle(3);
+        assertThat(report(4, at(2))).isZero();
+        serving = false;
+        assertThat(settle(4)).isEqualTo(2);
+    }
+
+    @Test
+    void kubernetesIsBelievedAtOnceAfterAFailure() {
+        report(0, at(1));
+        set.onFailure("down");
+
+        assertThat(report(10, at(2))).isEqualTo(2);
     }
 }
