@@ -83,6 +83,7 @@ final class DiscoveryScenario implements AutoCloseable {
             registry.announce(each, State.NOT_READY);
         }
         in(PRIMARY).forEach(this::awaitOutOfService);
+        node.awaitTier(1);
         in(BACKUP).forEach(ServiceInstance::awaitRequest);
         assertIdle(in(PRIMARY));
 

@@ -140,6 +140,9 @@ final class DiscoveredSet {
         }
         List<Instance> next =
                 EndpointSets.next(endpoints, reported, !(settings.source() instanceof SourceConfig.OfFile));
+        if (settings.source() instanceof SourceConfig.OfSrv) {
+            next = EndpointSets.keepTiers(endpoints, next);
+        }
         String tooLarge = tooLarge(next, room);
         String doubt = doubt(next, nowNanos);
         held = tooLarge == null && doubt != null && !EndpointSets.isEmpty(endpoints) && stillServe.test(endpoints);

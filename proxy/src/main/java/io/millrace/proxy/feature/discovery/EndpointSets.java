@@ -68,6 +68,23 @@ final class EndpointSets {
         return List.copyOf(next);
     }
 
+    /**
+     * Turns the ranks of SRV priorities into tiers. A priority never moves to an earlier tier than it has in {@code
+     * before}, so the loss of a better one is a failover, and its return a failback.
+     */
+    static List<Instance> keepTiers(List<Instance> before, List<Instance> ranked) {
+        Map<String, Integer> known =
+                before.stream().collect(Collectors.toMap(Instance::zone, Instance::tier, Math::max));
+        int[] tiers = new int[PoolSpec.MAX_TIER + 1];
+        ranked.forEach(each -> tiers[each.tier()] = known.getOrDefault(each.zone(), 0));
+        for (int rank = 1; rank < tiers.length; rank++) {
+            tiers[rank] = Math.max(tiers[rank], tiers[rank - 1] + 1);
+        }
+        return ranked.stream().anyMatch(each -> tiers[each.tier()] > PoolSpec.MAX_TIER)
+                ? ranked
+                : ranked.stream().map(each -> each.withTier(tiers[each.tier()])).toList();
+    }
+
     static Set<InetSocketAddress> addresses(List<Instance> set) {
         return set.stream().map(Instance::address).collect(Collectors.toSet());
     }

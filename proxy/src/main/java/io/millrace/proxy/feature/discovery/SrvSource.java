@@ -25,7 +25,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Polls SRV records, and resolves their targets. Each priority becomes a zone, and its rank the zone's tier. */
+/** Polls SRV records, and resolves their targets. Each priority becomes a zone, with its rank as the tier. */
 @NullMarked
 final class SrvSource implements EndpointSource {
     /** How many possibly cut responses in a row must lack a record before it counts as removed. */

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.config.PoolSpec;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
@@ -187,5 +188,37 @@ class DiscoveredSetTest {
         set.onFailure("down");
 
         assertThat(report(10, at(2))).isEqualTo(2);
+    }
+
+    @Test
+    void anSrvPriorityKeepsItsTierWhileABetterOneIsAway() {
+        startWithSrv();
+
+        assertThat(tiersOf(10, 20, 30)).containsExactly(0, 1, 2);
+        assertThat(tiersOf(20, 30)).containsExactly(1, 2);
+        startWithSrv(set.endpoints().toArray(Instance[]::new));
+        assertThat(tiersOf(30)).containsExactly(2);
+        assertThat(tiersOf(10, 30)).containsExactly(0, 2);
+        assertThat(tiersOf(5, 10, 20, 30)).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void srvPrioritiesAreRankedAnewWhenTheTiersRunOut() {
+        startWithSrv(at(10, "priority-10", PoolSpec.MAX_TIER));
+
+        assertThat(tiersOf(10, 20)).containsExactly(0, 1);
+    }
+
+    private static Instance at(int port, String zone, int tier) {
+        return Instance.of(at(port).address(), 1, zone, Instance.State.READY).withTier(tier);
+    }
+
+    private List<Integer> tiersOf(int... priorities) {
+        report(
+                0,
+                IntStream.range(0, priorities.length)
+                        .mapToObj(rank -> at(priorities[rank], "priority-" + priorities[rank], rank))
+                        .toArray(Instance[]::new));
+        return set.endpoints().stream().map(Instance::tier).toList();
     }
 }
