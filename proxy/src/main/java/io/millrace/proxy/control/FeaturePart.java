@@ -66,6 +66,11 @@ public interface FeaturePart extends NodePart<Void> {
     /** Called once, when the first configuration is active. */
     default void onStarted() {}
 
+    /** Why the node must not report ready; null if it may. Threading: any thread. */
+    default @Nullable String unreadyReason() {
+        return null;
+    }
+
     /** Why its health checks cannot run, by what they check, such as "address pool east". Threading: any thread. */
     default Map<String, String> blockedChecks() {
         return Map.of();

@@ -66,6 +66,7 @@ final class DiscoveryRuntime {
     private final NodeContext node;
     private final @Nullable SetFiles files;
     private final StaleAlarms alarms;
+    private final DepartedOverrides departed;
     private final RegistryClients clients = new RegistryClients();
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-discovery");
     private final AtomicBoolean queued = new AtomicBoolean();
@@ -80,6 +81,7 @@ final class DiscoveryRuntime {
         this.node = node;
         this.files = directory == null ? null : new SetFiles(directory);
         this.alarms = alarms;
+        this.departed = new DepartedOverrides(node);
     }
 
     /**
@@ -214,7 +216,9 @@ final class DiscoveryRuntime {
                 return active;
             });
             if (node.serving()) {
-                alarms.follow(statuses());
+                List<DiscoveryStatus> statuses = statuses();
+                alarms.follow(statuses);
+                departed.sweep(statuses, NanoClock.now());
             }
             if (files != null) {
                 files.save(now.sets());

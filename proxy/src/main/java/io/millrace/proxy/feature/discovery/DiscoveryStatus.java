@@ -29,6 +29,10 @@ record DiscoveryStatus(
         @JsonPropertyDescription("Why they may be out of date; may be missing") @Nullable
         String problem) {
 
+    boolean troubled() {
+        return stale || !state.equals("ok");
+    }
+
     String cause() {
         return Objects.requireNonNullElse(problem, "no response from the source");
     }

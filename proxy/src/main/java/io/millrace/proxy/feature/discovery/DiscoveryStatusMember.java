@@ -38,7 +38,7 @@ final class DiscoveryStatusMember extends StatusMember<DiscoveryStatusMember.Dis
     public List<ProblemReport> problems(DiscoveryReport report) {
         List<ProblemReport> problems = new ArrayList<>();
         for (DiscoveryStatus each : report.pools()) {
-            if (isTroubled(each)) {
+            if (each.troubled()) {
                 String text = "pool %s: discovery %s: %s; it keeps %d endpoints"
                         .formatted(
                                 each.pool(),
@@ -62,16 +62,12 @@ final class DiscoveryStatusMember extends StatusMember<DiscoveryStatusMember.Dis
         return problems;
     }
 
-    private static boolean isTroubled(DiscoveryStatus status) {
-        return status.stale() || !status.state().equals("ok");
-    }
-
     @Override
     public List<Line> table(DiscoveryReport report) {
         TextTable table = new TextTable("POOL", "DISCOVERY", "STATE", "ENDPOINTS", "AGE");
         for (DiscoveryStatus each : report.pools()) {
             table.add(
-                    isTroubled(each) ? Tone.BAD : Tone.PLAIN,
+                    each.troubled() ? Tone.BAD : Tone.PLAIN,
                     each.pool(),
                     each.source(),
                     each.stale() ? "stale" : each.state(),

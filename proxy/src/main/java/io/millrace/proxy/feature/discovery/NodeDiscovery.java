@@ -25,6 +25,9 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
     private @Nullable StaleAlarms alarms;
     private volatile @Nullable DiscoveryRuntime runtime;
 
+    /** Whether the node had discovery at its start. A reload that adds it must not make all nodes unready. */
+    private volatile boolean sinceStart;
+
     NodeDiscovery(NodeContext node) {
         this.node = node;
     }
@@ -50,6 +53,7 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
         Map<String, StoredSet> inherited = new HashMap<>();
         STATE.take(node.inheritance(), set -> inherited.put(set.pool(), set));
         DiscoveryRuntime started = new DiscoveryRuntime(node, alarms);
+        sinceStart = !node.serving();
         runtime = started;
         Prepared<Void> first = started.prepare(next, config, inherited);
         return new Prepared<>(null, first.commit(), this::remove);
@@ -72,6 +76,21 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
     public Map<Object, Consumer<Registration>> metrics() {
         DiscoveryRuntime running = runtime;
         return running == null ? Map.of() : DiscoveryMetrics.of(running);
+    }
+
+    /** One pool with endpoints is enough, so that a broken registry cannot take the other pools out of service. */
+    @Override
+    public @Nullable String unreadyReason() {
+        DiscoveryRuntime running = runtime;
+        if (sinceStart
+                && running != null
+                && node.active().pools().stream()
+                        .allMatch(pool -> pool.endpoints().isEmpty())
+                && !running.pools().values().stream()
+                        .allMatch(each -> each.set().fromSource())) {
+            return "discovery: no pool has endpoints yet";
+        }
+        return null;
     }
 
     @Override

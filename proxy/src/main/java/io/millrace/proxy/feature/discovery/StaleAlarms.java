@@ -32,7 +32,7 @@ final class StaleAlarms {
         Map.copyOf(open).forEach((pool, source) -> {
             DiscoveryStatus status = byPool.get(pool);
             boolean removed = status == null || !status.source().equals(source);
-            if (removed || (status != null && !status.stale() && status.state().equals("ok"))) {
+            if (removed || (status != null && !status.troubled())) {
                 open.remove(pool);
                 health.record(new Change(
                         Kind.DISCOVERY_BACK,

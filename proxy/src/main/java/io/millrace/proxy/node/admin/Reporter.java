@@ -61,6 +61,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -178,6 +179,10 @@ public final class Reporter {
         if (problem != null) {
             reasons.add(problem);
         }
+        node.context().parts(FeaturePart.class).stream()
+                .map(FeaturePart::unreadyReason)
+                .filter(Objects::nonNull)
+                .forEach(reasons::add);
         return reasons;
     }
 

@@ -2,7 +2,9 @@ package io.millrace.proxy.feature.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.PoolSpec;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.node.UpgradedNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
@@ -10,7 +12,9 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.WireResponse;
+import io.millrace.sessionsync.shared.SharedRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -228,5 +232,100 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
         node.change("/drills/start", "{\"plan\": \"{ name: test, fail: [ { zone: one } ], duration: 1m }\"}");
         await("/events", "FAILOVER");
         assertThat(get().text()).isEqualTo("b");
+    }
+
+    @Test
+    void aSuccessorGetsTheEndpointsWhileTheSourceIsDown() throws Exception {
+        list(a);
+        String withoutState = FILE.formatted("http", "web.yaml", CHECKED).replace(", state-dir: state", "");
+        try (UpgradedNode upgraded = new UpgradedNode(directory, withoutState.replaceFirst("admin: .*", ""))) {
+            Files.delete(directory.resolve("web.yaml"));
+
+            upgraded.upgrade();
+            upgraded.upgrade();
+            assertThat(upgraded.get()).isEqualTo("a");
+
+            list(b);
+            Await.until("the new endpoint", () -> upgraded.get().equals("b"));
+        }
+    }
+
+    @Test
+    void aNodeWithoutAnyEndpointIsReadyOnlyWhenItsSourceHasResponded() throws Exception {
+        start("http", "");
+        assertThat(node.get("/ready").status()).isEqualTo(503);
+        assertThat(admin("/ready")).contains("no pool has endpoints yet");
+
+        list();
+        await("/ready", "true");
+    }
+
+    @Test
+    void aBrokenSourceLeavesANodeWithOtherEndpointsReady() throws Exception {
+        start("http", "}, { name: fixed, endpoints: " + a.address());
+
+        assertThat(node.get("/ready").status()).isEqualTo(200);
+    }
+
+    @Test
+    void anOverrideEndsWhenAWorkingSourceHasLackedItsEndpointForTheGracePeriod() throws Exception {
+        list(a, b);
+        start("http", "");
+        node.change("/pools/web/endpoints/" + a.address(), "{\"state\": \"draining\", \"weight\": 2}");
+        node.change("/pools/web/endpoints/" + b.address(), "{\"weight\": 3}");
+        list(b);
+        awaitEndpoints(b);
+        DepartedOverrides departed = new DepartedOverrides(node.node().context());
+        long grace = DepartedOverrides.GRACE_NANOS;
+
+        assertThat(sweep(departed, "ok", 0)).hasSize(3);
+        assertThat(sweep(departed, "failing", grace)).hasSize(3);
+        assertThat(sweep(departed, "ok", 2 * grace - 1)).hasSize(3);
+        assertThat(sweep(departed, "ok", 2 * grace)).containsExactly("3");
+    }
+
+    @Test
+    void theOverrideOfAPeerEndsOnlyIfThisNodeHasHadTheEndpoint() throws Exception {
+        list(a, b);
+        node = AdminNode.start(
+                directory,
+                FILE.formatted("http", "web.yaml", "") + "cluster: { bind: 127.0.0.1:" + ReservedPort.next() + " }");
+        SharedRecord.Author peer = new SharedRecord.Author("peer", "admin", "10.0.0.1", "", 1);
+        String zone = "web/" + PoolSpec.DEFAULT_ZONE + "/";
+        node.node()
+                .decisions()
+                .store()
+                .refreshAfter(() -> node.node()
+                        .decisions()
+                        .store()
+                        .shared()
+                        .write(List.of(
+                                new SharedRecord(
+                                        new SharedRecord.RecordKey("weight", zone + a.address()),
+                                        1,
+                                        "2",
+                                        peer,
+                                        SharedRecord.FOREVER),
+                                new SharedRecord(
+                                        new SharedRecord.RecordKey("weight", zone + "10.0.0.9:80"),
+                                        2,
+                                        "3",
+                                        peer,
+                                        SharedRecord.FOREVER))));
+        DepartedOverrides departed = new DepartedOverrides(node.node().context());
+        assertThat(sweep(departed, "ok", 0)).hasSize(2);
+
+        list(b);
+        awaitEndpoints(b);
+
+        assertThat(sweep(departed, "ok", DepartedOverrides.GRACE_NANOS)).containsExactly("3");
+    }
+
+    /** Returns the values of the overrides that remain. */
+    private List<String> sweep(DepartedOverrides departed, String state, long nowNanos) {
+        departed.sweep(List.of(new DiscoveryStatus("web", "file", state, false, 1, 0, null)), nowNanos);
+        return node.node().decisions().overrides().active().stream()
+                .map(each -> each.decision().value())
+                .toList();
     }
 }

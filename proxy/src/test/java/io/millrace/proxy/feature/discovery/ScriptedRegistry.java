@@ -15,13 +15,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** An HTTP server that answers each request with the next reply, and waits for one if there is none. */
 final class ScriptedRegistry implements AutoCloseable {
     /** Writes one response. */
-    interface Reply {
+    private interface Reply {
         void send(HttpExchange exchange) throws IOException, InterruptedException;
     }
 
@@ -30,7 +29,6 @@ final class ScriptedRegistry implements AutoCloseable {
     private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final AtomicReference<Reply> always = new AtomicReference<>();
 
     ScriptedRegistry() throws IOException {
         server.setExecutor(threads);
@@ -41,7 +39,7 @@ final class ScriptedRegistry implements AutoCloseable {
                     .filter(Objects::nonNull)
                     .forEach(tokens::add);
             try (exchange) {
-                (always.get() == null ? replies.take() : always.get()).send(exchange);
+                replies.take().send(exchange);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }
@@ -51,10 +49,6 @@ final class ScriptedRegistry implements AutoCloseable {
 
     URI url() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    }
-
-    void always(Reply reply) {
-        always.set(reply);
     }
 
     /** Single quotes in the body stand for double ones. */
@@ -77,7 +71,7 @@ final class ScriptedRegistry implements AutoCloseable {
         });
     }
 
-    static void write(HttpExchange exchange, String json) throws IOException {
+    private static void write(HttpExchange exchange, String json) throws IOException {
         exchange.getResponseBody().write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         exchange.getResponseBody().flush();
     }
