@@ -81,7 +81,7 @@ public final class LinkAwareChecker {
                         Path.of(use.results()),
                         use.results().health(),
                         (one, other) -> one == Health.DOWN ? other : one)));
-        Map<Check, Health> all = new LinkedHashMap<>(wanted);
+        Map<Check, Health> all = observer.linkChecks().isEmpty() ? wanted : new LinkedHashMap<>(wanted);
         observer.linkChecks().forEach(check -> all.putIfAbsent(check, Health.UNKNOWN));
 
         Map<Check, Health> single = new LinkedHashMap<>();

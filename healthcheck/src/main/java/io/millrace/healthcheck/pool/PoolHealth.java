@@ -73,6 +73,9 @@ public final class PoolHealth {
     private final Shifts shifts;
     private final MemberEvents events;
     private final Outliers outliers;
+    /** False for {@link #initial}, which has no use for a costly reading of all traffic. */
+    private final boolean detectsOutliers;
+
     private final ImposedHolds holds;
     private final PoolDrill drill;
     private PoolPlan plan;
@@ -93,6 +96,11 @@ public final class PoolHealth {
     private long decidedNanos;
 
     PoolHealth(PoolPlan plan, Surroundings surroundings, long nowNanos) {
+        this(plan, surroundings, true, nowNanos);
+    }
+
+    private PoolHealth(PoolPlan plan, Surroundings surroundings, boolean detectsOutliers, long nowNanos) {
+        this.detectsOutliers = detectsOutliers;
         this.name = plan.name();
         this.surroundings = surroundings;
         this.measuring = new Measuring(surroundings.journal(), surroundings.picksByTier());
@@ -107,7 +115,7 @@ public final class PoolHealth {
     /** Where a pool's traffic goes before anything is known: those who are probed are UNKNOWN, the others UP. */
     public static Routing initial(PoolPlan plan) {
         Surroundings none = new Surroundings(new Journal(() -> Instant.EPOCH), null, check -> {}, 0);
-        return new PoolHealth(plan, none, 0).decide(0);
+        return new PoolHealth(plan, none, false, 0).decide(0);
     }
 
     /**
@@ -149,7 +157,9 @@ public final class PoolHealth {
             tierSelection.apply(next.tiers());
             forgetReassignedTiers(tiersBefore);
         }
-        outliers.apply(next.ejection(), members, nowNanos);
+        if (detectsOutliers) {
+            outliers.apply(next.ejection(), members, nowNanos);
+        }
         reopened.forEach(outliers::reopened);
         news = true;
     }
@@ -191,6 +201,9 @@ public final class PoolHealth {
 
     /* When an operator promotes the standby zone, it must not inherit the hold-down of the failed primary. */
     private void forgetReassignedTiers(List<List<Member>> before) {
+        if (before.size() < 2) {
+            return;
+        }
         Set<Object> known = servers(before.stream().flatMap(List::stream).toList());
         for (int tier = 0; tier < Math.min(tiers.size(), before.size()); tier++) {
             Set<Object> now = servers(tiers.get(tier));

@@ -31,7 +31,7 @@ public final class Localhost {
 
     /** Whether this is 127.0.0.1 by the name {@code localhost}, from {@link #at} or from the hosts file. */
     public static boolean isAt(InetSocketAddress address) {
-        return address.getHostString().equalsIgnoreCase(NAME)
-                && IpLiteral.ofBytes(IPV4).equals(address.getAddress());
+        return IpLiteral.ofBytes(IPV4).equals(address.getAddress())
+                && address.getHostString().equalsIgnoreCase(NAME);
     }
 }

@@ -9,8 +9,7 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of all endpoints. They are kept in tables, because a node may have thousands of endpoints. */
@@ -31,10 +30,12 @@ final class EndpointMetrics {
 
     /** Shows the endpoints of these pools from now on. */
     void update(Collection<Pool> pools) {
-        Map<Tags, Endpoint> byLabels = new LinkedHashMap<>();
-        pools.forEach(pool -> pool.endpoints().forEach(endpoint -> byLabels.putIfAbsent(tags(endpoint), endpoint)));
-        all.setRows(byLabels.values());
-        http2.setRows(byLabels.values().stream().filter(Endpoint::maySpeakHttp2).toList());
+        List<Endpoint> endpoints = pools.stream()
+                .flatMap(pool -> pool.endpoints().stream())
+                .distinct()
+                .toList();
+        all.setRows(endpoints);
+        http2.setRows(endpoints.stream().filter(Endpoint::maySpeakHttp2).toList());
     }
 
     private static Tags tags(Endpoint endpoint) {

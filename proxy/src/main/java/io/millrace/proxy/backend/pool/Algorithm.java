@@ -17,7 +17,6 @@ import io.millrace.proxy.backend.balance.WeightGroups;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.HashConfig;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -57,7 +56,7 @@ final class Algorithm {
 
     /* By the address alone, so that a zone may get another name. */
     private static long identity(Endpoint endpoint) {
-        byte[] text = endpoint.identity().hostAndPort().getBytes(StandardCharsets.US_ASCII);
+        byte[] text = endpoint.addressText();
         return HashKey.of(text, 0, text.length);
     }
 

@@ -145,9 +145,11 @@ public final class Pools {
         Map<String, Endpoint> byPlace = new HashMap<>();
         for (ZoneConfig zone : config.zones()) {
             for (EndpointConfig each : zone.endpoints()) {
-                Endpoint.Identity identity = identity(config, zone, each);
-                Endpoint endpoint = byPlace.computeIfAbsent(
-                        identity.nameInPool(), name -> kept.computeIfAbsent(identity, this::endpoint));
+                Endpoint found = endpoint(identity(config, zone, each));
+                Endpoint endpoint = byPlace.computeIfAbsent(found.nameInPool(), name -> {
+                    kept.put(found.identity(), found);
+                    return found;
+                });
                 members.add(endpoint);
                 plans.add(plan(config, zone, each, endpoint, tls));
             }
@@ -188,7 +190,7 @@ public final class Pools {
             PoolConfig pool, ZoneConfig zone, EndpointConfig config, Endpoint endpoint, ClientTls tls) {
         HealthCheckConfig check = config.healthCheck() != null ? config.healthCheck() : pool.healthCheck();
         return new MemberPlan(
-                endpoint.identity().nameInPool(),
+                endpoint.nameInPool(),
                 zone.name(),
                 zone.tier(),
                 config.weight(),
@@ -204,7 +206,10 @@ public final class Pools {
     /** The endpoints of this object that {@code next} no longer has. */
     public List<Endpoint> missingIn(Pools next) {
         List<Endpoint> missing = new ArrayList<>(endpoints.values());
-        missing.removeIf(endpoint -> next.endpoints.containsKey(endpoint.identity()));
+        missing.removeIf(endpoint -> {
+            Pool pool = next.byName.get(endpoint.identity().pool());
+            return pool != null && pool.has(endpoint);
+        });
         return missing;
     }
 

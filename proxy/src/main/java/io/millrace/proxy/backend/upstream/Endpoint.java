@@ -57,6 +57,12 @@ public final class Endpoint {
             return zone + "/" + hostAndPort();
         }
 
+        /** Without the way, which is costly to hash and the same for most endpoints of a pool. */
+        @Override
+        public int hashCode() {
+            return 31 * (31 * pool.hashCode() + zone.hashCode()) + address.hashCode();
+        }
+
         @Override
         public String toString() {
             return pool + "/" + nameInPool();
@@ -81,6 +87,7 @@ public final class Endpoint {
     }
 
     private final Identity identity;
+    private final String nameInPool;
     private final byte[] addressText;
     private final byte[] hostText;
     private final FallbackUdpLink.Peer fallback;
@@ -104,6 +111,7 @@ public final class Endpoint {
 
     public Endpoint(Identity identity, int workers) {
         this.identity = identity;
+        this.nameInPool = identity.nameInPool();
         this.addressText = identity.hostAndPort().getBytes(StandardCharsets.US_ASCII);
         this.hostText =
                 UnixAddress.isUnix(address()) ? UnixAddress.HOST.getBytes(StandardCharsets.US_ASCII) : addressText;
@@ -127,6 +135,11 @@ public final class Endpoint {
 
     public Identity identity() {
         return identity;
+    }
+
+    /** {@link Identity#nameInPool}, computed once: each change of a pool needs that of every endpoint. */
+    public String nameInPool() {
+        return nameInPool;
     }
 
     /** Whether it is spoken to over TLS. */

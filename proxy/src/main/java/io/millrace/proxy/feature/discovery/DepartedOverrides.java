@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.PoolOverrides;
@@ -70,7 +71,7 @@ final class DepartedOverrides {
         return node.active().pools().stream()
                 .filter(each -> each.name().equals(pool))
                 .flatMap(each -> each.endpoints().stream())
-                .map(endpoint -> endpoint.identity().nameInPool())
+                .map(Endpoint::nameInPool)
                 .collect(Collectors.toSet());
     }
 

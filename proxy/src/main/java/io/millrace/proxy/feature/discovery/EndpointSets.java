@@ -27,9 +27,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class EndpointSets {
     private static final int MAX_WEIGHT = 256;
-    private static final Comparator<Instance> BY_ADDRESS = Comparator.<Instance, byte[]>comparing(
-                    EndpointSets::host, Arrays::compareUnsigned)
-            .thenComparingInt(each -> each.address().getPort());
+
+    /** Holds the host's bytes, which would otherwise be copied for each comparison. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record SortKey(byte[] host, Instance instance) {}
+
+    private static final Comparator<SortKey> BY_ADDRESS = Comparator.comparing(SortKey::host, Arrays::compareUnsigned)
+            .thenComparingInt(each -> each.instance().address().getPort());
 
     private EndpointSets() {}
 
@@ -62,10 +66,13 @@ final class EndpointSets {
         if (heaviest > MAX_WEIGHT) {
             next.replaceAll(each -> each.withWeight((int) Math.ceil((double) each.weight() * MAX_WEIGHT / heaviest)));
         }
-        if (sorted) {
-            next.sort(BY_ADDRESS);
-        }
-        return List.copyOf(next);
+        return sorted
+                ? next.stream()
+                        .map(each -> new SortKey(host(each), each))
+                        .sorted(BY_ADDRESS)
+                        .map(SortKey::instance)
+                        .toList()
+                : List.copyOf(next);
     }
 
     /**

@@ -9,7 +9,9 @@ import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.NullMarked;
@@ -77,10 +79,13 @@ public final class MeterTable<T> {
                 new HistogramColumn<>(new Meter.Id(name, Tags.empty(), null, help, Meter.Type.TIMER), tally, phase));
     }
 
-    /** Replaces all rows. The objects' labels must differ. */
+    /** Replaces all rows. The objects' labels must differ, and never change. */
     public void setRows(Collection<T> subjects) {
+        Map<T, Row<T>> known = new HashMap<>(2 * rows.size());
+        rows.forEach(row -> known.put(row.subject(), row));
         rows = subjects.stream()
-                .map(subject -> new Row<>(subject, Labels.of(labels.apply(subject))))
+                .map(subject ->
+                        known.computeIfAbsent(subject, added -> new Row<>(added, Labels.of(labels.apply(added)))))
                 .toList();
     }
 
