@@ -59,7 +59,11 @@ final class DiscoveringNode implements AutoCloseable {
     void awaitTier(int tier) {
         Poll.until(
                 () -> "all traffic on tier " + tier + " of " + admin.get("/pools/shop") + log(),
-                () -> admin.get("/pools/shop").at("/tiers/" + tier + "/share").asInt() == 100);
+                () -> admin.get("/pools/shop")
+                        .get("tiers")
+                        .valueStream()
+                        .anyMatch(each -> each.get("tier").asInt() == tier
+                                && each.get("share").asInt() == 100));
     }
 
     /** Waits until the status, the problems, the metric and the last event of discovery all report this. */
