@@ -27,9 +27,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class EndpointSets {
     private static final int MAX_WEIGHT = 256;
-    private static final Comparator<Instance> BY_ADDRESS = Comparator.<Instance, byte[]>comparing(
-                    EndpointSets::host, Arrays::compareUnsigned)
-            .thenComparingInt(each -> each.address().getPort());
+
+    /** Holds the host's bytes, which would otherwise be copied for each comparison. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record SortKey(byte[] host, Instance instance) {}
+
+    private static final Comparator<SortKey> BY_ADDRESS = Comparator.comparing(SortKey::host, Arrays::compareUnsigned)
+            .thenComparingInt(each -> each.instance().address().getPort());
 
     private EndpointSets() {}
 
@@ -62,10 +66,30 @@ final class EndpointSets {
         if (heaviest > MAX_WEIGHT) {
             next.replaceAll(each -> each.withWeight((int) Math.ceil((double) each.weight() * MAX_WEIGHT / heaviest)));
         }
-        if (sorted) {
-            next.sort(BY_ADDRESS);
+        return sorted
+                ? next.stream()
+                        .map(each -> new SortKey(host(each), each))
+                        .sorted(BY_ADDRESS)
+                        .map(SortKey::instance)
+                        .toList()
+                : List.copyOf(next);
+    }
+
+    /**
+     * Turns the ranks of SRV priorities into tiers. A priority never moves to an earlier tier than it has in {@code
+     * before}, so the loss of a better one is a failover, and its return a failback.
+     */
+    static List<Instance> keepTiers(List<Instance> before, List<Instance> ranked) {
+        Map<String, Integer> known =
+                before.stream().collect(Collectors.toMap(Instance::zone, Instance::tier, Math::max));
+        int[] tiers = new int[PoolSpec.MAX_TIER + 1];
+        ranked.forEach(each -> tiers[each.tier()] = known.getOrDefault(each.zone(), 0));
+        for (int rank = 1; rank < tiers.length; rank++) {
+            tiers[rank] = Math.max(tiers[rank], tiers[rank - 1] + 1);
         }
-        return List.copyOf(next);
+        return ranked.stream().anyMatch(each -> tiers[each.tier()] > PoolSpec.MAX_TIER)
+                ? ranked
+                : ranked.stream().map(each -> each.withTier(tiers[each.tier()])).toList();
     }
 
     static Set<InetSocketAddress> addresses(List<Instance> set) {

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.config.PoolSpec;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
@@ -24,7 +25,19 @@ class DiscoveredSetTest {
             Map.of(),
             ViaConfig.NONE);
 
-    private final DiscoveredSet set = new DiscoveredSet("web", SETTINGS, List.of(), 0);
+    private static final SourceConfig SRV = new SourceConfig.OfSrv(
+            "shop.test",
+            List.of(),
+            null,
+            new NamePolicy(
+                    List.of(),
+                    NamePolicy.Families.BOTH,
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(1)));
+
+    private DiscoveredSet set = new DiscoveredSet("web", SETTINGS, List.of(), 0);
     private boolean serving = true;
     private int room = 20_000;
 
@@ -38,7 +51,19 @@ class DiscoveredSetTest {
 
     private int report(long second, Instance... instances) {
         set.onReport(List.of(instances), second * SECOND);
-        return set.settle(room, known -> serving);
+        return settle(second);
+    }
+
+    private int settle(long second) {
+        return set.settle(room, known -> serving, second * SECOND);
+    }
+
+    private void startWithSrv(Instance... stored) {
+        set = new DiscoveredSet(
+                "web",
+                new DiscoveryConfig.PoolDiscovery(SRV, SETTINGS.staleAfter(), Map.of(), ViaConfig.NONE),
+                List.of(stored),
+                0);
     }
 
     @Test
@@ -71,7 +96,7 @@ class DiscoveredSetTest {
                 .returns("held", DiscoveryStatus::state)
                 .returns(true, DiscoveryStatus::stale);
         serving = false;
-        assertThat(set.settle(room, known -> serving)).isEqualTo(2);
+        assertThat(settle(31)).isEqualTo(2);
         assertThat(set.status(31 * SECOND))
                 .returns("ok", DiscoveryStatus::state)
                 .returns(false, DiscoveryStatus::stale);
@@ -117,6 +142,83 @@ class DiscoveredSetTest {
         assertThat(set.status(0).problem()).contains("in all pools");
         assertThat(set.endpoints()).containsExactly(at(1));
         room = 2;
-        assertThat(set.settle(room, known -> true)).isOne();
+        assertThat(settle(3)).isOne();
+    }
+
+    @Test
+    void anOldSetFromARestartedServerNeverReplacesEndpointsThatWork() {
+        startWithSrv();
+        report(0, at(3));
+        set.onFailure("down");
+
+        assertThat(report(10, at(1))).isZero();
+        assertThat(set.status(10 * SECOND).state()).isEqualTo("held");
+        assertThat(report(11, at(3), at(4))).isZero();
+        assertThat(settle(12)).isZero();
+        assertThat(settle(13)).isOne();
+        assertThat(report(15, at(4))).isOne();
+    }
+
+    @Test
+    void theProbationOfABusyServiceEnds() {
+        startWithSrv(at(1));
+        set.onFailure("down");
+
+        for (int second = 10; second < 15; second++) {
+            assertThat(report(second, at(second))).isZero();
+        }
+        assertThat(report(15, at(15))).isEqualTo(2);
+    }
+
+    @Test
+    void aStoredSetIsProtectedOnlyOnceItIsInUseAndWhileItWorks() {
+        startWithSrv(at(1));
+        assertThat(report(0, at(2))).isEqualTo(2);
+
+        startWithSrv(at(1));
+        settle(3);
+        assertThat(report(4, at(2))).isZero();
+        serving = false;
+        assertThat(settle(4)).isEqualTo(2);
+    }
+
+    @Test
+    void kubernetesIsBelievedAtOnceAfterAFailure() {
+        report(0, at(1));
+        set.onFailure("down");
+
+        assertThat(report(10, at(2))).isEqualTo(2);
+    }
+
+    @Test
+    void anSrvPriorityKeepsItsTierWhileABetterOneIsAway() {
+        startWithSrv();
+
+        assertThat(tiersOf(10, 20, 30)).containsExactly(0, 1, 2);
+        assertThat(tiersOf(20, 30)).containsExactly(1, 2);
+        startWithSrv(set.endpoints().toArray(Instance[]::new));
+        assertThat(tiersOf(30)).containsExactly(2);
+        assertThat(tiersOf(10, 30)).containsExactly(0, 2);
+        assertThat(tiersOf(5, 10, 20, 30)).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void srvPrioritiesAreRankedAnewWhenTheTiersRunOut() {
+        startWithSrv(at(10, "priority-10", PoolSpec.MAX_TIER));
+
+        assertThat(tiersOf(10, 20)).containsExactly(0, 1);
+    }
+
+    private static Instance at(int port, String zone, int tier) {
+        return Instance.of(at(port).address(), 1, zone, Instance.State.READY).withTier(tier);
+    }
+
+    private List<Integer> tiersOf(int... priorities) {
+        report(
+                0,
+                IntStream.range(0, priorities.length)
+                        .mapToObj(rank -> at(priorities[rank], "priority-" + priorities[rank], rank))
+                        .toArray(Instance[]::new));
+        return set.endpoints().stream().map(Instance::tier).toList();
     }
 }

@@ -101,7 +101,7 @@ final class ForwardAuthIT {
         assertThat(sent.one("X-Forwarded-Host")).isEqualTo(sent.one("Host"));
         assertThat(sent.one("X-Forwarded-Uri")).isEqualTo("/a%20b?c");
         assertThat(sent.one("X-Forwarded-For")).isEqualTo("127.0.0.1");
-        assertThat(sent.one("X-Original-URL")).isEqualTo("http://" + sent.one("Host") + "/a%20b?c");
+        assertThat(sent.one("X-Original-URL")).isEqualTo(http.scheme() + "://" + sent.one("Host") + "/a%20b?c");
         assertThat(sent.has("Remote-User")).isFalse();
 
         assertThat(http.get(node, "/open", "remote-user", "root").body()).isEqualTo("[]");
