@@ -55,7 +55,9 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
             0,
             TimeUnit.MINUTES.toNanos(5),
             null,
-            null, null, null);
+            null,
+            null,
+            null);
 
     private static final long HEAD_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -57,21 +57,34 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     private final QuicHandshake handshake;
     private final QuicLimits limits;
     private final InetSocketAddress local;
+    private final MovedClients moved;
+
+    /** The client's address as quiche first saw it. */
+    private final InetSocketAddress first;
+
     private InetSocketAddress remote;
     private Handler handler = cause -> {};
     private @Nullable Throwable failure;
     private boolean established;
+    private boolean migrated;
     private long readBytes;
 
     QuicConnection(
-            QuicWorker shared, QuicAcceptor acceptor, QuicChannel channel, QuicHandshake handshake, QuicLimits limits) {
+            QuicWorker shared,
+            QuicAcceptor acceptor,
+            QuicChannel channel,
+            QuicHandshake handshake,
+            QuicLimits limits,
+            MovedClients moved) {
+        this.moved = moved;
         this.shared = shared;
         this.acceptor = acceptor;
         this.channel = channel;
         this.handshake = handshake;
         this.limits = limits;
         this.local = (InetSocketAddress) Objects.requireNonNull(channel.localSocketAddress());
-        this.remote = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
+        this.first = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
+        this.remote = moved.real(first);
     }
 
     public void handler(Handler next) {
@@ -113,6 +126,9 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
         if (!established) {
             shared.onHandshakeEnded();
         }
+        if (migrated) {
+            moved.remove(first);
+        }
         handler.onClosed(failure);
         acceptor.onClosed();
     }
@@ -123,8 +139,10 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
             handshake.onServerName(sni.hostname());
         } else if (event instanceof SslHandshakeCompletionEvent done) {
             onHandshakeEnd(done.cause());
-        } else if (event instanceof QuicPathEvent.PeerMigrated moved) {
-            onMigrated(moved.remote());
+        } else if (event instanceof QuicPathEvent.PeerMigrated path) {
+            // Netty swaps the bytes of the event's port, so the port comes from the packet that caused the event.
+            int port = ((InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress())).getPort();
+            onMigrated(moved.real(new InetSocketAddress(path.remote().getAddress(), port)));
         } else if (event instanceof QuicConnectionCloseEvent) {
             closeSoon();
         }
@@ -143,6 +161,8 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     private void onMigrated(InetSocketAddress next) {
         if (acceptor.admits(next)) {
             remote = next;
+            migrated = true;
+            moved.add(first, next);
             handler.onMigrated();
         } else {
             close();

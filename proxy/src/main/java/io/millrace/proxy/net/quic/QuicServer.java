@@ -39,6 +39,7 @@ final class QuicServer {
     private final InetSocketAddress local;
     private final QuicLimits limits;
     private final CodecChannel channel;
+    private final MovedClients moved = new MovedClients();
     private final int number;
     private final Runnable turnEnd = this::onTurnEnd;
     private boolean turnEndDue;
@@ -88,7 +89,7 @@ final class QuicServer {
 
     private QuicSslEngine prepare(QuicChannel opening) {
         QuicHandshake handshake = new QuicHandshake(acceptor.tls(), worker.allocator());
-        opening.pipeline().addLast(new QuicConnection(shared, acceptor, opening, handshake, limits));
+        opening.pipeline().addLast(new QuicConnection(shared, acceptor, opening, handshake, limits, moved));
         return handshake.engine();
     }
 
@@ -127,7 +128,7 @@ final class QuicServer {
             turnEndDue = true;
             worker.execute(turnEnd);
         }
-        channel.pipeline().fireChannelRead(new DatagramPacket(datagram.retainedSlice(), local, from));
+        channel.pipeline().fireChannelRead(new DatagramPacket(datagram.retainedSlice(), local, moved.shown(from)));
     }
 
     private boolean mayOpen(InetSocketAddress from, ByteBuf initial) {
@@ -183,7 +184,7 @@ final class QuicServer {
             try {
                 // Netty writes an empty datagram after each connection, to learn when the others have left.
                 if (packet.content().isReadable()) {
-                    acceptor.send(packet.content(), local, packet.recipient());
+                    acceptor.send(packet.content(), local, moved.real(packet.recipient()));
                 }
             } finally {
                 packet.release();

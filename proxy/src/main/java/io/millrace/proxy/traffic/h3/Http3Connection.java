@@ -6,6 +6,7 @@ import io.millrace.proxy.net.quic.QuicConnection;
 import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.h2.FloodGuard;
 import io.millrace.proxy.traffic.h2.RequestListener;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -13,6 +14,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
+import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3Exception;
@@ -41,6 +43,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Http3Connection {
     private static final long LARGEST_STREAM_ID = (1L << 62) - 4;
     private static final int STREAM_ID_STEP = 4;
+    private static final int RESERVED_FRAME_TYPE = 0x40;
     private static final int MAX_RESERVED_FRAME_BYTES = 4096;
 
     /** In the life of a connection. A client needs three. */
@@ -153,6 +156,14 @@ public final class Http3Connection {
         QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
         if (control != null) {
             control.writeAndFlush(new DefaultHttp3GoAwayFrame(streamId));
+        }
+    }
+
+    /** Makes the client send an acknowledgement. */
+    public void ping() {
+        QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
+        if (control != null) {
+            control.writeAndFlush(new DefaultHttp3UnknownFrame(RESERVED_FRAME_TYPE, Unpooled.EMPTY_BUFFER));
         }
     }
 

@@ -204,6 +204,10 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
     @Override
     public void onMigrated() {
         identify(Client.of(quic.remoteAddress(), quic.localAddress()).secured(client.tlsOrNull()));
+        // What was lost on the old path is repeated only after the client's next packet.
+        if (connection.streamCount() > 0) {
+            connection.ping();
+        }
     }
 
     @Override
