@@ -70,6 +70,11 @@ final class ConsulSource implements EndpointSource {
     }
 
     @Override
+    public boolean restarted() {
+        return index == 0;
+    }
+
+    @Override
     public long pauseNanos() {
         return askedNanos + SPACING_NANOS - NanoClock.now();
     }

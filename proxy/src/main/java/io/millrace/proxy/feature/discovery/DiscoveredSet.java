@@ -116,6 +116,11 @@ final class DiscoveredSet {
         heard.countDown();
     }
 
+    /** The next report is treated like the first after a failure. */
+    synchronized void onRestart() {
+        missed = true;
+    }
+
     /** Whether the source has just come back, so that its last report may be an old one. */
     synchronized boolean onProbation(long nowNanos) {
         return nowNanos - returnedNanos < LONGEST_PROBATION_NANOS && nowNanos - changedNanos < PROBATION_NANOS;
@@ -169,7 +174,10 @@ final class DiscoveredSet {
         if (EndpointSets.isEmpty(next)) {
             return "the source reports no ready endpoint, but the known ones still work";
         }
-        return onProbation(nowNanos) && !next.equals(endpoints)
+        // A report does not stand while its source fails.
+        boolean unconfirmed =
+                onProbation(nowNanos) || (failure != null && settings.source().mayReplay());
+        return unconfirmed && !next.equals(endpoints)
                 ? "the source has just come back, and may still report an old set"
                 : null;
     }

@@ -23,6 +23,14 @@ interface EndpointSource {
     @Nullable
     List<Instance> next() throws IOException, InterruptedException;
 
+    /** Called before the first {@link #next}, with the endpoints that the pool begins with. */
+    default void begin(List<Instance> initial) {}
+
+    /** Whether the last set came from a server that has lost state. */
+    default boolean restarted() {
+        return false;
+    }
+
     /** How long to wait before the next call, after one that has not failed. */
     default long pauseNanos() {
         return 0;

@@ -30,6 +30,11 @@ final class FileSource implements EndpointSource {
         this.file = file;
     }
 
+    @Override
+    public void begin(List<Instance> initial) {
+        instances = initial;
+    }
+
     /** A file counts as written once it has stayed the same for a poll and its reading. */
     @Override
     public @Nullable List<Instance> next() throws IOException {

@@ -54,6 +54,7 @@ final class SourceThread {
     }
 
     void start() {
+        source.begin(set.endpoints());
         thread.execute(this::poll);
     }
 
@@ -61,6 +62,9 @@ final class SourceThread {
         long pauseNanos = 0;
         try {
             List<Instance> found = source.next();
+            if (source.restarted()) {
+                set.onRestart();
+            }
             if (found != null && set.onReport(found, NanoClock.now())) {
                 onNews.run();
             }

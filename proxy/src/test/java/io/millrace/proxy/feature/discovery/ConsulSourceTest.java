@@ -58,6 +58,7 @@ class ConsulSourceTest {
                 assertThatThrownBy(source::next).hasMessageStartingWith("status 500");
             } else {
                 assertThat(source.next()).isEmpty();
+                assertThat(source.restarted()).isEqualTo(agent.targets.size() == 2);
             }
         }
         assertThat(agent.targets)

@@ -160,6 +160,24 @@ class DiscoveredSetTest {
     }
 
     @Test
+    void aReportBetweenTwoFailuresIsNotBelieved() {
+        startWithSrv(at(3));
+        set.onFailure("down");
+        report(10, at(1));
+        set.onFailure("down");
+        assertThat(settle(60)).isZero();
+    }
+
+    @Test
+    void aRestartWithoutAFailureStartsAProbation() {
+        startWithSrv();
+        report(0, at(3));
+        set.onRestart();
+        assertThat(report(10, at(1))).isZero();
+        assertThat(settle(12)).isEqualTo(2);
+    }
+
+    @Test
     void theProbationOfABusyServiceEnds() {
         startWithSrv(at(1));
         set.onFailure("down");

@@ -85,6 +85,12 @@ zones:
     }
 
     @Test
+    void aCutFileDoesNotReplaceTheStoredSetAtTheStart() throws IOException {
+        source.begin(EndpointFile.parse(file, YAML));
+        assertThatThrownBy(() -> read("endpoints:\n  - 10.0.0.1:80")).hasMessageContaining("half-written");
+    }
+
+    @Test
     void randomEditsAreReadOrRefusedWithAMessage() {
         Random random = new Random(38);
         int refusals = 0;
