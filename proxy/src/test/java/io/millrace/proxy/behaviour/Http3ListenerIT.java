@@ -315,6 +315,26 @@ class Http3ListenerIT {
     }
 
     @Test
+    void aLeavingConnectionWaitsForAClientThatLacksTheResponse() throws Exception {
+        CountDownLatch held = holdResponses();
+        site.node = TestNode.start(site.setup("http2: { max-requests: 1 }"));
+        try (UdpDetour detour = new UdpDetour(site.node.web());
+                Http3Client client = Http3Client.connect(detour.address())) {
+            Call call = client.start("GET", "/").end();
+            Await.until("GOAWAY", () -> !client.goAways.isEmpty());
+            detour.deaf = true;
+            held.countDown();
+            assertThat(Await.holdsWithin(
+                            Duration.ofSeconds(5), () -> site.node.meter("millrace.listener.connections.open") == 0))
+                    .as("closed during the outage")
+                    .isFalse();
+            detour.deaf = false;
+
+            assertThat(call.reply().body()).isEqualTo("done");
+        }
+    }
+
+    @Test
     void aReloadFailsIfTheUdpPortIsTaken() throws Exception {
         site.start().close();
         site.awaitMeter(0, "millrace.listener.connections.open");

@@ -17,6 +17,9 @@ final class UdpDetour implements AutoCloseable {
     private volatile DatagramSocket outer;
     private volatile SocketAddress client;
 
+    /** Whether datagrams to the client are lost. */
+    volatile boolean deaf;
+
     private interface Forward {
         void send(DatagramPacket packet) throws IOException;
     }
@@ -46,7 +49,9 @@ final class UdpDetour implements AutoCloseable {
         DatagramSocket next = new DatagramSocket(0, InetAddress.getByName(address));
         pump(next, packet -> {
             packet.setSocketAddress(client);
-            inner.send(packet);
+            if (!deaf) {
+                inner.send(packet);
+            }
         });
         outer = next;
         if (before != null) {

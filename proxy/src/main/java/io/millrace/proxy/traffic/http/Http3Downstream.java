@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * Closing QUIC drops what the client has not acknowledged, and Netty does not show that. Such data causes
- * retransmissions, so the connection closes once it has sent nothing for a while.
+ * retransmissions, so the connection closes once the client has responded to a later frame and nothing was repeated.
  *
  * <p>Threading: its worker.
  */
@@ -50,8 +50,8 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
     /** With four round trips: long enough for requests on their way, and for several retransmissions. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A client that keeps sending must not keep the connection. */
-    private static final int MAX_QUIET_CHECKS = 10;
+    /** How long after its last response a connection waits for signs that the client has all of it. */
+    private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Longer than the pause between the probes of a quiet stream. */
     private static final long LEAST_TRANSPORT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -63,7 +63,11 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
     private State state = State.SERVING;
     private long idleSinceNanos;
     private long sentPackets;
-    private int quietChecks;
+    private long receivedBytes;
+
+    /** Whether the last response came before the frame that the client is to acknowledge. */
+    private boolean confirming;
+
     private @Nullable HolderState measured;
 
     /** @param running the listener's current settings */
@@ -229,8 +233,14 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
         }
     }
 
+    private boolean delivered() {
+        return confirming && quic.receivedBytes() > receivedBytes && quic.sentPackets() == sentPackets;
+    }
+
     private void settle() {
         sentPackets = quic.sentPackets();
+        receivedBytes = quic.receivedBytes();
+        confirming = connection.streamCount() == 0;
         worker.setDeadline(leave, SETTLE_NANOS + 4 * quic.roundTripNanos());
     }
 
@@ -283,10 +293,12 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
                 state = State.LAST;
                 connection.goAway();
                 settle();
-            } else if (connection.streamCount() == 0
-                    && (quic.sentPackets() == sentPackets || ++quietChecks > MAX_QUIET_CHECKS)) {
+            } else if (connection.streamCount() > 0) {
+                settle();
+            } else if (delivered() || worker.coarseNanos() - idleSinceNanos >= CONFIRM_NANOS) {
                 connection.close();
             } else {
+                connection.ping();
                 settle();
             }
         }
