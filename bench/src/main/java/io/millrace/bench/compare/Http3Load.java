@@ -154,7 +154,7 @@ final class Http3Load {
 
         @Override
         protected void channelInputClosed(ChannelHandlerContext context) {
-            context.close();
+            var unused = context.close();
             if ("200".contentEquals(status) && bytes == BODY_BYTES) {
                 completed++;
             } else {

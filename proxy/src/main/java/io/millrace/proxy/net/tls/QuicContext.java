@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The QUIC TLS context of a listener. QUIC has its own copy of BoringSSL, so it cannot use a {@link ServerContext}. One
- * context serves all certificates: each handshake chooses from those in force.
+ * context serves all certificates: each handshake chooses from the current ones.
  *
  * <p>Threading: any. Netty frees the native context when this is unreachable.
  */

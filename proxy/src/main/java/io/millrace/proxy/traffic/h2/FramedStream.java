@@ -38,7 +38,7 @@ public interface FramedStream {
     /** Ends this side, after all that waits. {@code trailers} are whole lines. */
     void sendEnd(byte @Nullable [] trailers, int trailersLength);
 
-    /** Whether more may be sent. If not, its user is told when that changes. */
+    /** Whether more may be sent. If not, a callback follows when that changes. */
     boolean writable();
 
     /** Sends what was written, at the end of the worker's turn. */

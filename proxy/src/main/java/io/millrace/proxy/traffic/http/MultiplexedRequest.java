@@ -298,7 +298,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         }
     }
 
-    /** The answer is over: nobody wants the rest of the request. Until the client has it, the window bounds what is dropped. */
+    /** Discards request data after the response is complete. Until the client has the response, the window bounds what is dropped. */
     private void drop(int bytes) {
         if (!lingering) {
             droppedBefore += bytes;
@@ -494,7 +494,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         }
     }
 
-    /** Drops what nobody has taken of the request; the client gets its room back once it has the answer. */
+    /** Discards unread request data. The client's window reopens once it has the response. */
     private void dropRest() {
         droppedBefore += held == null ? 0 : held.readableBytes();
         dropHeld();
