@@ -13,6 +13,7 @@ import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -68,6 +69,7 @@ public final class Request {
     private @Nullable Client realClient;
     private @Nullable String user;
     private boolean authenticated;
+    private Map<String, String> claims = Map.of();
     private @Nullable List<String> responseCookies;
 
     /** The headers from this index on were added by header edits. */
@@ -94,6 +96,7 @@ public final class Request {
         realClient = null;
         user = null;
         authenticated = false;
+        claims = Map.of();
         responseCookies = null;
         if (record != null && record.wantsRealClient()) {
             record.realClient(realClient());
@@ -177,6 +180,17 @@ public final class Request {
         if (record != null) {
             record.user(name);
         }
+    }
+
+    /** A claim of the verified token as text, one character for each byte. Null if there is no such claim or token. */
+    public @Nullable String claim(String name) {
+        return claims.get(name);
+    }
+
+    /** Sets the claims of a verified token. The map must not change, and its values must be valid in a header. */
+    public void setClaims(Map<String, String> verified) {
+        authenticated = true;
+        claims = verified;
     }
 
     /** Adds a Set-Cookie header to whatever response the request gets. */
