@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TlsClients;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -151,33 +153,49 @@ class AcmeIT {
     }
 
     @Test
-    void shortLivedCertificatesRenewByAriWithoutAFailedRequest(@TempDir Path directory) throws Exception {
+    void shortLivedCertificatesRenewByAriWithoutAFailedRequestOverTcpOrHttp3(@TempDir Path directory) throws Exception {
         AcmeNode node = node(directory);
-        try (Pebble ca = new Pebble(directory, SHORT_SECONDS, false);
-                AutoCloseable running = node.start(LISTENERS.formatted(WWW))) {
-            node.awaitCertificate(WWW);
-            Set<String> served = new LinkedHashSet<>();
-            Set<String> scheduledByAri = new LinkedHashSet<>();
-            try (RawClient longLived = RawClient.over(ca.connect(Pebble.SITE, WWW))) {
-                Poll.until(() -> "three renewals: " + logged(), () -> {
-                    try {
-                        served.add(node.served(ca, WWW));
-                        assertThat(longLived.exchange(AcmeNode.get(WWW, "/")).text())
-                                .isEqualTo("hello");
-                    } catch (Exception e) {
-                        throw new AssertionError("a client failed after " + logged(), e);
-                    }
-                    JsonNode entry = node.entry(WWW);
-                    assertThat(entry.has("error")).as("%s", entry).isFalse();
-                    if (entry.path("renewalByAri").asBoolean()) {
-                        scheduledByAri.add(entry.get("fingerprint").asText());
-                    }
-                    return served.size() > 3;
-                });
+        try (Pebble ca = new Pebble(directory, SHORT_SECONDS, false)) {
+            ca.freeze();
+            try (AutoCloseable running =
+                    node.start(LISTENERS.formatted(WWW).replace("protocol: https,", "protocol: https, http3: on,"))) {
+                assertThatThrownBy(() -> node.connectHttp3(WWW)).hasCauseInstanceOf(ExecutionException.class);
+                assertThat(logged()).anyMatch(line -> line.endsWith("refused: no certificate for the name " + WWW));
+                ca.thaw();
+                node.awaitCertificate(WWW);
+                assertServesThreeRenewals(ca, node);
             }
-            assertThat(scheduledByAri).containsAll(new ArrayList<>(served).subList(0, 3));
-            assertThat(ca.orders()).isEqualTo(4);
         }
+    }
+
+    private void assertServesThreeRenewals(Pebble ca, AcmeNode node) throws Exception {
+        Set<String> served = new LinkedHashSet<>();
+        List<String> servedOverHttp3 = new ArrayList<>();
+        Set<String> scheduledByAri = new LinkedHashSet<>();
+        try (RawClient longLived = RawClient.over(ca.connect(Pebble.SITE, WWW));
+                Http3Client longLivedHttp3 = node.connectHttp3(WWW)) {
+            Poll.until(() -> "three renewals: " + logged(), () -> {
+                try {
+                    if (served.add(node.served(ca, WWW))) {
+                        servedOverHttp3.add(node.servedOverHttp3(WWW));
+                        assertThat(longLivedHttp3.get("/").body()).isEqualTo("hello");
+                    }
+                    assertThat(longLived.exchange(AcmeNode.get(WWW, "/")).text())
+                            .isEqualTo("hello");
+                } catch (Exception e) {
+                    throw new AssertionError("a client failed after " + logged(), e);
+                }
+                JsonNode entry = node.entry(WWW);
+                assertThat(entry.has("error")).as("%s", entry).isFalse();
+                if (entry.path("renewalByAri").asBoolean()) {
+                    scheduledByAri.add(entry.get("fingerprint").asText());
+                }
+                return served.size() > 3;
+            });
+        }
+        assertThat(servedOverHttp3).containsExactlyElementsOf(served);
+        assertThat(scheduledByAri).containsAll(new ArrayList<>(served).subList(0, 3));
+        assertThat(ca.orders()).isEqualTo(4);
     }
 
     @Test

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.admin.Admin;
+import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestTransport;
 import io.millrace.proxy.testing.WireResponse;
@@ -16,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicReference;
@@ -125,9 +128,25 @@ record AcmeNode(Path directory, String name, String address) {
     /** The fingerprint of the certificate on a new, verified connection that has served a request. */
     String served(Pebble ca, String host, KeyManager... clientKeys) throws Exception {
         try (SSLSocket socket = ca.connect(address, host, clientKeys)) {
-            byte[] leaf = socket.getSession().getPeerCertificates()[0].getEncoded();
+            Certificate leaf = socket.getSession().getPeerCertificates()[0];
             assertThat(RawClient.over(socket).exchange(get(host, "/")).text()).isEqualTo("hello");
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(leaf));
+            return fingerprint(leaf);
         }
+    }
+
+    /** The fingerprint of the certificate on a new HTTP/3 connection that has served a request. */
+    String servedOverHttp3(String host) throws Exception {
+        try (Http3Client client = connectHttp3(host)) {
+            assertThat(client.get("/").body()).isEqualTo("hello");
+            return fingerprint(client.serverCertificate());
+        }
+    }
+
+    Http3Client connectHttp3(String host) throws IOException {
+        return Http3Client.connect(new InetSocketAddress(address, 443), host, null);
+    }
+
+    private static String fingerprint(Certificate certificate) throws GeneralSecurityException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
     }
 }

@@ -152,6 +152,15 @@ final class Pebble implements AutoCloseable {
         return socket;
     }
 
+    /** Leaves requests waiting until {@link #thaw}. */
+    void freeze() throws IOException, InterruptedException {
+        process.signal("STOP");
+    }
+
+    void thaw() throws IOException, InterruptedException {
+        process.signal("CONT");
+    }
+
     void awaitValidation() {
         process.awaitCount("Starting 3 validations", 1);
     }
