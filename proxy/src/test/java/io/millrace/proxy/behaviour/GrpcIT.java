@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -23,14 +24,19 @@ import io.grpc.testing.integration.Messages.StreamingOutputCallResponse;
 import io.grpc.testing.integration.TestServiceGrpc;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CapturedLog;
+import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.GrpcAnswers;
 import io.millrace.proxy.testing.GrpcBackend;
 import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -41,6 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** gRPC of grpc-java on both sides, over HTTP/2 from end to end. */
 @ExtendWith(CleanState.class)
@@ -186,12 +193,7 @@ class GrpcIT {
     /** As it may be the first to do when the client is busy; that is no failure of it, however often it happens. */
     @Test
     void aDeadlineThatTheBackendKeepsIsToldAsOne() throws Exception {
-        byte[] message = neverAnswered().toByteArray();
-        byte[] framed = ByteBuffer.allocate(5 + message.length)
-                .put((byte) 0)
-                .putInt(message.length)
-                .put(message)
-                .array();
+        byte[] framed = framed(neverAnswered());
         String[] call = request(
                 "POST",
                 "/grpc.testing.TestService/UnaryCall",
@@ -207,6 +209,60 @@ class GrpcIT {
                 assertThat(client.answer(stream).fields()).containsEntry("grpc-status", "4");
             }
         }
+    }
+
+    @Test
+    void aCallOverHttp3GetsItsMessageAndItsStatus(@TempDir Path directory) throws Exception {
+        Certificates.PemFiles pem = Certificates.write(directory, "a", Certificates.ecdsa("a", "a.test"));
+        String tls = "tls: { certificates: { certificate: %s, key: %s } }".formatted(pem.chain(), pem.key());
+        String config = Setup.listener("web", "https", List.of("http3: on", tls))
+                + Setup.pool(H2, Setup.zone("a", "primary", backend.address()));
+        Payload payload = payload(100_000);
+        EchoStatus notFound =
+                EchoStatus.newBuilder().setCode(5).setMessage("gone").build();
+
+        try (TestNode front = TestNode.start(config);
+                Http3Client client = Http3Client.connect(front.web())) {
+            Http3Client.Reply echoed = unaryCall(
+                    client, SimpleRequest.newBuilder().setPayload(payload).build());
+            assertThat(echoed.body().getBytes(StandardCharsets.ISO_8859_1))
+                    .isEqualTo(framed(
+                            SimpleResponse.newBuilder().setPayload(payload).build()));
+            assertThat(echoed.trailers()).containsEntry("grpc-status", "0");
+
+            Http3Client.Reply trailersOnly = unaryCall(
+                    client,
+                    SimpleRequest.newBuilder().setResponseStatus(notFound).build());
+            assertThat(trailersOnly.headers())
+                    .containsEntry("grpc-status", "5")
+                    .containsEntry("grpc-message", "gone")
+                    .containsEntry("why", "because");
+            assertThat(trailersOnly.body()).isEmpty();
+            assertThat(trailersOnly.trailers()).isEmpty();
+            assertThat(trailersOnly.resetCode()).isEqualTo(-1);
+        }
+    }
+
+    private static Http3Client.Reply unaryCall(Http3Client client, SimpleRequest request) throws IOException {
+        return client.start(
+                        "POST",
+                        "/grpc.testing.TestService/UnaryCall",
+                        "content-type",
+                        "application/grpc",
+                        "te",
+                        "trailers")
+                .data(new String(framed(request), StandardCharsets.ISO_8859_1))
+                .end()
+                .reply();
+    }
+
+    private static byte[] framed(MessageLite message) {
+        byte[] bytes = message.toByteArray();
+        return ByteBuffer.allocate(5 + bytes.length)
+                .put((byte) 0)
+                .putInt(bytes.length)
+                .put(bytes)
+                .array();
     }
 
     @Test
