@@ -71,6 +71,18 @@ final class Http3NodeIT {
         }
     }
 
+    @Test
+    void aSuccessorThatTurnsHttp3OffKeepsThePortUntilTheOldProcessHasDrained() throws Exception {
+        try (Http3Site site = new Http3Site(directory, "127.0.0.1")) {
+            assertDownloadsSurvive(site, aioquic -> {
+                site.upgrade("2");
+                site.turnHttp3OffInSuccessor();
+            });
+            assertThat(site.process().awaitExit()).isZero();
+            Poll.until(() -> "the UDP port is free", site::udpPortIsFree);
+        }
+    }
+
     /** Applies {@code change} while each client is in the middle of a download. */
     private static void assertDownloadsSurvive(Http3Site site, Change change) throws Exception {
         try (Http3Request ngtcp2 = site.request(NGTCP2, "/held");

@@ -9,6 +9,7 @@ import io.millrace.proxy.testing.ReservedPort;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
@@ -163,6 +164,21 @@ final class Http3Site implements AutoCloseable {
     /** Reloads with another body for {@code /version}, which is "1" at first. */
     void reload(String version) throws IOException, InterruptedException {
         node.reload(config(version));
+    }
+
+    /** Reloads the successor of {@link #upgrade}, which logs to the old process's output, with {@code http3: off}. */
+    void turnHttp3OffInSuccessor() throws IOException, InterruptedException {
+        Files.writeString(file(), Files.readString(file()).replace("http3: on", "http3: off"));
+        Shell.HOST.run("kill -HUP \"$1\"", successors.get(0).pid());
+        process().awaitCount("configuration reloaded", 1);
+    }
+
+    boolean udpPortIsFree() {
+        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(bindAddress, port))) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     /** Upgrades the node in place, with another body for {@code /version}. */

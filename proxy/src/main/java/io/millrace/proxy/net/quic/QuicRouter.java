@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,11 @@ public final class QuicRouter {
     /** Tells a successor where to send the datagrams of this process's connections. */
     public void offer(TransferSink successor) throws IOException {
         relay.offer(successor);
+    }
+
+    /** Done once no predecessor needs its datagrams any more. */
+    public CompletableFuture<Void> predecessorsEnded() {
+        return relay.predecessorsEnded();
     }
 
     public void close() {

@@ -19,8 +19,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,7 @@ final class UpgradeRelay {
     /** The predecessors that still run, by the first field of their connection IDs. */
     private final Map<Integer, Target> targets = new ConcurrentHashMap<>();
 
+    private final CompletableFuture<Void> predecessorsEnded;
     private final @Nullable DatagramChannel sender;
     private @Nullable DatagramChannel inbox;
 
@@ -65,9 +69,11 @@ final class UpgradeRelay {
         this.receiver = receiver;
         random.nextBytes(secret);
         try {
+            List<CompletableFuture<?>> exits = new ArrayList<>();
             for (TransferMessage message : inheritance.take(KIND)) {
-                follow(message.body());
+                exits.add(follow(message.body()));
             }
+            predecessorsEnded = CompletableFuture.allOf(exits.toArray(CompletableFuture<?>[]::new));
             sender = targets.isEmpty() ? null : DatagramChannel.open();
             if (sender != null) {
                 sender.configureBlocking(false);
@@ -77,14 +83,21 @@ final class UpgradeRelay {
         }
     }
 
-    private void follow(DataInputStream in) throws IOException {
+    /** The result is done when that predecessor has ended. */
+    private CompletableFuture<?> follow(DataInputStream in) throws IOException {
         int predecessor = in.readInt();
         Target target = new Target(
                 in.readLong(), InheritedSockets.readAddress(in), ByteBuffer.wrap(TransferMessage.readBytes(in)));
-        ProcessHandle.of(target.pid()).ifPresent(running -> {
-            targets.put(predecessor, target);
-            var unused = running.onExit().thenRun(() -> targets.remove(predecessor));
-        });
+        ProcessHandle running = ProcessHandle.of(target.pid()).orElse(null);
+        if (running == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        targets.put(predecessor, target);
+        return running.onExit().thenRun(() -> targets.remove(predecessor));
+    }
+
+    CompletableFuture<Void> predecessorsEnded() {
+        return predecessorsEnded;
     }
 
     /** Announces this process, and its own predecessors that are still draining. */

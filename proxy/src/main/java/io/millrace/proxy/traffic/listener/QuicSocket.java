@@ -5,6 +5,7 @@ import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.net.transfer.Inheritance;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
@@ -12,18 +13,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The UDP sockets of one HTTP/3 bind. Their connections need them, so after a reload has removed the bind they stay
- * open until the last one has ended. A later reload may take them back meanwhile.
+ * open until the last one has ended, also in the old process of an upgrade. A later reload may take them back.
  *
  * <p>Threading: any thread but a worker, except as noted.
  */
 @NullMarked
 public final class QuicSocket {
     private final AtomicInteger connections = new AtomicInteger();
+
+    /** Done once no old process of an upgrade has connections whose datagrams arrive here. */
+    private final CompletableFuture<Void> relayEnded;
+
     private @Nullable BoundSocket socket;
     private volatile boolean retired;
     private boolean closed;
 
-    private QuicSocket() {}
+    private QuicSocket(CompletableFuture<Void> relayEnded) {
+        this.relayEnded = relayEnded;
+    }
 
     /** As {@link BoundSocket#open}. */
     public static QuicSocket open(
@@ -36,7 +43,9 @@ public final class QuicSocket {
             Inheritance inheritance,
             QuicRouter router)
             throws BindException {
-        QuicSocket opened = new QuicSocket();
+        boolean inherited = inheritance.sockets().bound(key) != null;
+        QuicSocket opened =
+                new QuicSocket(inherited ? router.predecessorsEnded() : CompletableFuture.completedFuture(null));
         opened.socket = BoundSocket.openQuic(
                 workers,
                 key,
@@ -46,6 +55,7 @@ public final class QuicSocket {
                 listener,
                 inheritance,
                 (owner, worker) -> new QuicDoor(owner, worker, opened, router));
+        var unused = opened.relayEnded.thenRun(opened::closeIfDone);
         return opened;
     }
 
@@ -77,7 +87,7 @@ public final class QuicSocket {
     }
 
     private synchronized void closeIfDone() {
-        if (retired && connections.get() == 0) {
+        if (retired && connections.get() == 0 && relayEnded.isDone()) {
             close();
         }
     }
