@@ -2,6 +2,7 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,9 +61,47 @@ class NoexecTempIT {
         }
     }
 
+    @Test
+    void withoutTheQuicLibraryANodeReportsItAndServesOnlyTcp() throws Exception {
+        Path libraries = Files.createDirectory(directory.resolve("native"));
+        Shell.HOST.run(
+                "ln -s \"$1\"/* \"$2\" && rm \"$2\"/*quiche*",
+                Path.of("target/lib/native").toAbsolutePath(),
+                libraries);
+        int admin = FreePorts.next();
+        int web = FreePorts.next();
+        String config = """
+                admin: { bind: "127.0.0.1:%d" }
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:%d
+                    protocol: https
+                    http3: on
+                    tls: { certificates: [ { certificate: "%%s", key: "%%s" } ] }
+                    respond: { body: hello }
+                """.formatted(admin, web);
+        String problem = "listener web: HTTP/3 is off, because the QUIC library cannot be loaded";
+
+        try (ChildProcess millrace = start("", "-Djava.library.path=" + libraries, config)) {
+            millrace.awaitLine(line -> line.contains("WARN") && line.contains(problem));
+            millrace.awaitLine(line -> line.contains("listener web "));
+
+            assertThat(Shell.HOST.run("curl -sSfki --noproxy '*' -m 20 \"https://127.0.0.1:$1/\"", web))
+                    .endsWith("hello")
+                    .doesNotContainIgnoringCase("alt-svc");
+            try (ChildProcess ctl = CommandProcess.start("ctl", "status", "--address", "http://127.0.0.1:" + admin)) {
+                assertThat(ctl.awaitLine(line -> line.contains(problem))).contains("quiche");
+            }
+        }
+    }
+
     private ChildProcess start(String java, String jvmOptions) throws IOException {
+        return start(java, jvmOptions, CONFIG);
+    }
+
+    private ChildProcess start(String java, String jvmOptions, String config) throws IOException {
         Certificates.PemFiles pem = Certificates.write(directory, "server", Certificates.ecdsa("localhost"));
-        Path file = Files.writeString(directory.resolve("millrace.yaml"), CONFIG.formatted(pem.chain(), pem.key()));
+        Path file = Files.writeString(directory.resolve("millrace.yaml"), config.formatted(pem.chain(), pem.key()));
         Path temp = Files.createDirectory(directory.resolve("temp"));
         List<String> options = List.of(
                 "-XX:TieredStopAtLevel=1",

@@ -102,6 +102,12 @@ final class CoreProblems {
         if (listener.paused()) {
             add(Severity.WARNING, "listener " + listener.name() + ": new clients wait at the connection limit");
         }
+        if (listener.http3Problem() != null) {
+            add(
+                    Severity.WARNING,
+                    "listener " + listener.name() + ": HTTP/3 is off, because the QUIC library cannot be loaded: "
+                            + listener.http3Problem());
+        }
     }
 
     /** A zone that is down in several pools has one cause, and can be drained in all of them at once. */

@@ -31,7 +31,10 @@ public record ListenerReport(
         long failures,
 
         @JsonPropertyDescription("Missing if there was no response in the last minute")
-        LatencyReport latency) {
+        LatencyReport latency,
+
+        @JsonPropertyDescription("Why the QUIC library cannot be loaded; missing if it can, or if http3 is off")
+        String http3Problem) {
 
     /** Where traffic goes. */
     public record RouteReport(

@@ -46,6 +46,7 @@ import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeCluster;
 import io.millrace.proxy.node.NodeFigures;
@@ -204,7 +205,8 @@ public final class Reporter {
                 listener.httpCounters().failures().values().stream()
                         .mapToLong(LongAdder::sum)
                         .sum(),
-                LatencyReport.ofOrNull(figures.listener(listener.name())));
+                LatencyReport.ofOrNull(figures.listener(listener.name())),
+                bound.config().http3() ? QuicRouter.unavailability() : null);
     }
 
     private static List<RouteReport> routes(ListenerConfig listener) {
