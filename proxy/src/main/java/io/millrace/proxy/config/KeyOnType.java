@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.Tag;
@@ -31,19 +33,28 @@ public final class KeyOnType<E extends Enum<E>> implements ValueType<KeyOn<E>> {
             Scalars.text("the name of a query parameter such as user", MAX_NAME, PARAMETER_FORM, text -> text),
             "none",
             "The first query parameter of this name, as it is written");
-    private static final List<Key<String>> NAMED = List.of(HEADER, COOKIE, QUERY);
-    private static final Section NAMES =
-            new Section(List.copyOf(NAMED), Map.of("minProperties", 1, "maxProperties", 1));
 
     private final Class<E> type;
+    private final List<Key<String>> named;
+    private final Section section;
+    private final String keyNames;
     private final Map<String, E> words = new LinkedHashMap<>();
     private final ScalarType<KeyOn<E>> word;
 
     /** @param unnamed the constants that are words, in the order in which users are told of them */
     public KeyOnType(Class<E> type, List<E> unnamed) {
+        this(type, unnamed, List.of());
+    }
+
+    /** With further keys. The enum has a constant for each. */
+    public KeyOnType(Class<E> type, List<E> unnamed, List<Key<String>> further) {
         this.type = type;
+        named = Stream.concat(Stream.of(HEADER, COOKIE, QUERY), further.stream())
+                .toList();
+        section = new Section(List.copyOf(named), Map.of("minProperties", 1, "maxProperties", 1));
+        keyNames = named.stream().map(Key::name).collect(Collectors.joining(", "));
         unnamed.forEach(on -> words.put(KeyOn.word(on), on));
-        String expected = String.join(", ", words.keySet()) + ", or one of the keys header, cookie, query";
+        String expected = String.join(", ", words.keySet()) + ", or one of the keys " + keyNames;
         this.word = new ScalarType<>(
                 expected, Set.of(Tag.STR), Keywords.schema(words.keySet()), text -> word(text, expected));
     }
@@ -61,13 +72,13 @@ public final class KeyOnType<E extends Enum<E>> implements ValueType<KeyOn<E>> {
         if (!NodeKind.mapping(node)) {
             return word.read(node, path, reading);
         }
-        Values names = NAMES.read(node, path, reading);
+        Values names = section.read(node, path, reading);
         int keys = ((MappingNode) node).getValue().size();
         if (keys != 1) {
-            reading.refuse(Spot.of(node, path), keys + " keys (expected: one of header, cookie, query)");
+            reading.refuse(Spot.of(node, path), keys + " keys (expected: one of " + keyNames + ")");
             return null;
         }
-        for (Key<String> key : NAMED) {
+        for (Key<String> key : named) {
             if (names.of(key) != null) {
                 return new KeyOn<>(Enum.valueOf(type, key.name().toUpperCase(Locale.ROOT)), names.of(key));
             }
@@ -82,11 +93,11 @@ public final class KeyOnType<E extends Enum<E>> implements ValueType<KeyOn<E>> {
 
     @Override
     public Map<String, Object> schema() {
-        return Map.of("anyOf", List.of(word.schema(), NAMES.schema()));
+        return Map.of("anyOf", List.of(word.schema(), section.schema()));
     }
 
     @Override
     public Section section() {
-        return NAMES;
+        return section;
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.proxy.control;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
@@ -12,6 +13,7 @@ import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a feature may use of its node.
@@ -41,6 +43,10 @@ public interface NodeContext {
     NodeHealth health();
 
     NodeDecisions decisions();
+
+    /** The key under which all nodes hash values of clients; null without a cluster. Known from the first {@code prepare} on. */
+    @Nullable
+    HashSecret clusterSecret();
 
     Workers workers();
 

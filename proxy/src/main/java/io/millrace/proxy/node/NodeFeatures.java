@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.Extensions;
@@ -20,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The running parts of a node's features, and the view of the node that they get. */
 @NullMarked
@@ -103,6 +105,12 @@ final class NodeFeatures implements NodeContext {
     @Override
     public NodeDecisions decisions() {
         return node.decisions();
+    }
+
+    @Override
+    public @Nullable HashSecret clusterSecret() {
+        NodeCluster cluster = node.clusterOrNull();
+        return cluster == null ? null : cluster.secret();
     }
 
     @Override

@@ -99,7 +99,7 @@ final class PlanCompiler {
             types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));
             types.forEach(type -> addOwn((PolicyType<?, ?>) type, route, context, plan));
             if (phase == Phase.GUARD) {
-                plan.endRateLimits();
+                plan.endGuards();
             }
         }
         return plan;

@@ -18,6 +18,7 @@ import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.feature.gtm.GtmConfig;
 import io.millrace.proxy.feature.gtm.GtmDecisions;
+import io.millrace.proxy.feature.policy.ratelimit.SimulatedLimits;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.SimulatedWorkers;
 import io.millrace.proxy.net.loop.Worker;
@@ -30,6 +31,7 @@ import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.gossip.Router;
 import io.millrace.sessionsync.replicate.Replica;
 import io.millrace.sessionsync.replicate.Settings;
+import io.millrace.sessionsync.shared.NodeReports;
 import io.millrace.sessionsync.table.Pace;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.NetUtil;
@@ -157,6 +159,15 @@ final class SimulatedBalancer implements Network {
             }
         }
         serving = true;
+    }
+
+    /** Starts the node's cluster limits, and with them its rounds. */
+    SimulatedLimits startLimits() {
+        return new SimulatedLimits(config, reports(), decisionsLoop.eventLoop(), clocks);
+    }
+
+    NodeReports reports() {
+        return decisions.store().shared().reports();
     }
 
     boolean serving() {

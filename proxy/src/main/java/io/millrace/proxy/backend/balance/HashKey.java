@@ -47,6 +47,20 @@ public final class HashKey {
         return mix(hash ^ rest);
     }
 
+    /** The same for text with one character for each byte. */
+    public static long of(String text) {
+        long hash = text.length() * GOLDEN_RATIO;
+        long word = 0;
+        for (int at = 0; at < text.length(); at++) {
+            word |= (text.charAt(at) & 0xFFL) << (at % Long.BYTES * Byte.SIZE);
+            if (at % Long.BYTES == Long.BYTES - 1) {
+                hash = mix(hash ^ word) + GOLDEN_RATIO;
+                word = 0;
+            }
+        }
+        return mix(hash ^ word);
+    }
+
     /** The {@code step}-th of the keys that follow {@code key}, in an order of its own; 0 gives one that is as good as it is. */
     static long step(long key, int step) {
         return mix(key + step * GOLDEN_RATIO);

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,16 @@ public final class PlanBuilder {
         if (rateLimitsEnd < 0) {
             rateLimitsEnd = requestFilters.size();
         }
+    }
+
+    /** Called after the guards of listener and route. Moves those that need the user behind authentication. */
+    public void endGuards() {
+        endRateLimits();
+        rateLimitsEnd -= (int) requestFilters.stream()
+                .limit(rateLimitsEnd)
+                .filter(RequestFilter::needsUser)
+                .count();
+        requestFilters.sort(Comparator.comparing(RequestFilter::needsUser));
     }
 
     public RoutePlan build(String label, Tally tally) {

@@ -18,4 +18,9 @@ public interface RequestFilter {
     default boolean limitsRate() {
         return false;
     }
+
+    /** Whether it is a guard that must follow authentication, because it uses what that learns about the user. */
+    default boolean needsUser() {
+        return false;
+    }
 }

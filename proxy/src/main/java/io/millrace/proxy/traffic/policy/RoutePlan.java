@@ -70,7 +70,11 @@ public final class RoutePlan {
         for (RoutePlan other : others) {
             for (RequestFilter filter : other.requestFilters) {
                 if (filter.limitsRate() && !filters.contains(filter)) {
-                    filters.add(end++, filter);
+                    int last = filters.size()
+                            - (int) filters.stream()
+                                    .filter(LocalAction.class::isInstance)
+                                    .count();
+                    filters.add(filter.needsUser() ? last : end++, filter);
                 }
             }
         }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A limit of {@code requests} in each {@code period} for each key.
  *
- * @param name of the header, cookie or query parameter; null for the other keys
+ * @param name of the header, cookie, query parameter or claim; null for the other keys
  * @param burst how many requests a key that has been quiet may send at once
  */
 @NullMarked
-record RateLimitConfig(By by, @Nullable String name, int requests, Duration period, int burst, int maxKeys)
+record RateLimitConfig(By by, @Nullable String name, int requests, Duration period, int burst, int maxKeys, Scope scope)
         implements PolicyConfig {
 
     /** What requests are counted by. */
@@ -22,7 +22,24 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
         ROUTE,
         HEADER,
         COOKIE,
-        QUERY
+        QUERY,
+        CLAIM
+    }
+
+    /** Whose requests count together. */
+    public enum Scope {
+        NODE,
+        CLUSTER
+    }
+
+    long intervalNanos() {
+        return Math.max(1, period.toNanos() / requests);
+    }
+
+    /** What nodes must agree on to share the limit. It goes into their reports, so its form must never change. */
+    String identity() {
+        return by + " " + (by == By.HEADER && name != null ? name.toLowerCase(Locale.ROOT) : name) + " "
+                + intervalNanos() + " " + burst;
     }
 
     @Override
@@ -34,6 +51,7 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
     public String describe() {
         return "rate-limit: " + requests + " requests in "
                 + (period.toMillis() % 1000 == 0 ? period.toSeconds() + "s" : period.toMillis() + "ms") + ", burst "
-                + burst + ", by " + by.name().toLowerCase(Locale.ROOT) + (name == null ? "" : " " + name);
+                + burst + ", by " + by.name().toLowerCase(Locale.ROOT) + (name == null ? "" : " " + name)
+                + (scope == Scope.CLUSTER ? ", for the whole cluster" : "");
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The header, cookie or query parameter that a rate limit counts by, as a hash. Immutable.
@@ -69,6 +70,10 @@ final class RateLimitKey {
         return count == 1 ? key : NONE;
     }
 
+    static long ofClaim(@Nullable String value) {
+        return value == null ? NONE : hash(value);
+    }
+
     private static long cookieHash(byte[] bytes, int from, int to) {
         int start = skipPadding(bytes, from, to);
         int end = trimPadding(bytes, start, to);
@@ -99,7 +104,7 @@ final class RateLimitKey {
     }
 
     private static long hash(String value) {
-        return hash(value.getBytes(ISO_8859_1), 0, value.length());
+        return value.isEmpty() ? NONE : HashKey.of(value);
     }
 
     private static long hash(byte[] bytes, int start, int end) {

@@ -11,7 +11,13 @@ import io.millrace.proxy.config.Scalars;
 import io.millrace.proxy.config.Section;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.config.Variables;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.By;
+import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.Scope;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -22,9 +28,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** The keys of {@code rate-limit}. */
+/** The keys of {@code rate-limit}. It is a feature too, because nodes exchange their counts in the background. */
 @NullMarked
-public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> {
+public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> implements Feature {
     private static final int MAX_REQUESTS = 1_000_000_000;
     private static final Duration MAX_PERIOD = Duration.ofDays(31);
     private static final Duration MAX_REFILL = Duration.ofDays(3650);
@@ -35,12 +41,18 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> {
 
     private record Rate(int requests, Duration period) {}
 
+    private static final Key<String> CLAIM = Key.optional(
+            "claim",
+            Scalars.text("the name of a claim such as sub", 256, "[!-~]+", text -> text),
+            "none",
+            "This claim of the token that auth.jwt has verified");
+
     private static final Key<KeyOn<By>> BY = Key.optional(
             "by",
-            new KeyOnType<>(By.class, List.of(By.SOURCE, By.ROUTE)),
+            new KeyOnType<>(By.class, List.of(By.SOURCE, By.ROUTE), List.of(CLAIM)),
             "source",
             "What has its own limit: each client address (IPv6 by /64), the whole route or listener, or each value of"
-                    + " a header, cookie or query parameter. A request without that value counts by its address");
+                    + " a header, cookie, query parameter or claim. A request without that value counts by its address");
     private static final Key<Rate> RATE = Key.required(
             "rate",
             Scalars.text(RATE_EXPECTED, 32, RATE_FORM.pattern(), RateLimitSpec::rate)
@@ -54,12 +66,17 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> {
             "50000",
             "Clients or values to keep count of. Beyond this, the least active are forgotten");
 
+    private static final Key<Scope> SCOPE = Key.withDefault(
+            "scope",
+            Scalars.oneOf(Scope.class),
+            "node",
+            "Whether each node counts alone, or all nodes of the cluster together");
+
     private static final Key<Values> KEY = Key.optional(
             "rate-limit",
-            new Section(List.of(BY, RATE, BURST, MAX_KEYS)),
+            new Section(List.of(BY, RATE, BURST, SCOPE, MAX_KEYS)),
             "none",
-            "Respond 429 to requests above a rate. Each node counts on its own. On a route, off skips the listener's"
-                    + " (http only)");
+            "Respond 429 to requests above a rate.  On a route, off skips the listener's" + " (http only)");
 
     public RateLimitSpec() {
         super(KEY, Phase.GUARD, Merge.ADD);
@@ -81,7 +98,8 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> {
         KeyOn<By> by = Objects.requireNonNullElse(limit.of(BY), new KeyOn<>(By.SOURCE, null));
         Rate rate = limit.of(RATE);
         int burst = Objects.requireNonNullElse(limit.of(BURST), rate.requests());
-        return new RateLimitConfig(by.on(), by.name(), rate.requests(), rate.period(), burst, limit.of(MAX_KEYS));
+        return new RateLimitConfig(
+                by.on(), by.name(), rate.requests(), rate.period(), burst, limit.of(MAX_KEYS), limit.of(SCOPE));
     }
 
     @Override
@@ -99,7 +117,23 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> {
 
     @Override
     public void compile(RateLimitConfig config, PolicyContext context, PlanBuilder plan) {
-        plan.filterRequests(new RateLimiter(config, context.owner(), context.scope()));
+        Buckets buckets = config.scope() == Scope.CLUSTER
+                ? context.part(ClusterLimits.class).find(context.listener(), context.route(), config)
+                : null;
+        if (buckets == null) {
+            buckets = context.scope()
+                    .keep(List.of(context.owner(), config), TokenBuckets.class, () -> new TokenBuckets(config));
+        }
+        plan.filterRequests(new RateLimiter(config, buckets, context.scope()));
+    }
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new ClusterLimits(
+                node.decisions().store().shared().reports(),
+                node::clusterSecret,
+                OnDemandThread.named("millrace-rate-limits"),
+                NanoClock::now);
     }
 
     @Override

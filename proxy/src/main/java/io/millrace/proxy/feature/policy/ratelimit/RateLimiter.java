@@ -8,7 +8,6 @@ import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.sessionsync.key.KeyKind;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,17 +22,18 @@ final class RateLimiter implements RequestFilter {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final LocalResponse RETRY_IN_A_SECOND = tooManyRequests(1);
 
-    private final TokenBuckets buckets;
+    private final Buckets buckets;
     private final boolean oneBucket;
     private final @Nullable RateLimitKey key;
+    private final @Nullable String claim;
     private final PolicyCounter allowed;
     private final PolicyCounter rejected;
 
-    /** @param owner tells apart the limits of routes that share a scope */
-    RateLimiter(RateLimitConfig config, Object owner, PolicyScope scope) {
-        buckets = scope.keep(List.of(owner, config), TokenBuckets.class, () -> new TokenBuckets(config));
+    RateLimiter(RateLimitConfig config, Buckets buckets, PolicyScope scope) {
+        this.buckets = buckets;
         oneBucket = config.by() == RateLimitConfig.By.ROUTE;
-        key = config.name() == null ? null : new RateLimitKey(config.by(), config.name());
+        claim = config.by() == RateLimitConfig.By.CLAIM ? config.name() : null;
+        key = config.name() == null || claim != null ? null : new RateLimitKey(config.by(), config.name());
         allowed = scope.counter("rate-limit", "allowed");
         rejected = scope.counter("rate-limit", "rejected");
     }
@@ -54,11 +54,21 @@ final class RateLimiter implements RequestFilter {
         return true;
     }
 
+    @Override
+    public boolean needsUser() {
+        return claim != null;
+    }
+
     private long take(Request request) {
         if (oneBucket) {
             return buckets.take(VALUE, 0);
         }
-        long value = key == null ? RateLimitKey.NONE : key.of(request.head());
+        long value = RateLimitKey.NONE;
+        if (key != null) {
+            value = key.of(request.head());
+        } else if (claim != null) {
+            value = RateLimitKey.ofClaim(request.claim(claim));
+        }
         if (value != RateLimitKey.NONE) {
             return buckets.take(VALUE, value);
         }

@@ -43,6 +43,12 @@ final class RateLimitSpecTest {
 
         assertThat(route.policies().all())
                 .containsExactly(new RateLimitConfig(
-                        RateLimitConfig.By.SOURCE, null, requests, Duration.ofSeconds(seconds), requests, 50_000));
+                        RateLimitConfig.By.SOURCE,
+                        null,
+                        requests,
+                        Duration.ofSeconds(seconds),
+                        requests,
+                        50_000,
+                        RateLimitConfig.Scope.NODE));
     }
 }

@@ -19,7 +19,14 @@ final class TokenBucketsTest {
 
     private TokenBuckets buckets(int perSecond, int burst) {
         return new TokenBuckets(
-                new RateLimitConfig(RateLimitConfig.By.SOURCE, null, perSecond, Duration.ofSeconds(1), burst, 100),
+                new RateLimitConfig(
+                        RateLimitConfig.By.SOURCE,
+                        null,
+                        perSecond,
+                        Duration.ofSeconds(1),
+                        burst,
+                        100,
+                        RateLimitConfig.Scope.NODE),
                 () -> nowNanos);
     }
 
