@@ -38,6 +38,18 @@ public final class Portions {
         });
     }
 
+    /** The same as {@link #finePercent}, for a key whose name makes the sign optional. */
+    public static ScalarType<Double> percentNumber() {
+        String expected = "a number 0..100 such as 10 or 0.5";
+        return new ScalarType<>(
+                expected,
+                Set.of(Tag.INT, Tag.FLOAT, Tag.STR),
+                ConfigSchema.anyOf(
+                        Map.of("type", "number", "minimum", 0, "maximum", 100),
+                        Scalars.pattern(DECIMAL.pattern() + " ?%?")),
+                text -> factor(text.replaceFirst(" ?%$", ""), 0, 100, expected) / 100);
+    }
+
     /** A share, or the word {@code off}, which is 0. */
     static ScalarType<Integer> offOrPercent(int min, int max) {
         String expected = "off or a share " + min + "%.." + max + "% such as 10%";

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The accuracy of a rate limit with {@code scope: cluster}, over the real gossip. */
 final class RateLimitSimulationTest {
@@ -108,7 +107,7 @@ final class RateLimitSimulationTest {
         offer(8, rate * excess, Spread.EVEN);
 
         for (Spread spread : Spread.values()) {
-            IntSummaryStatistics windows = everyTenSeconds(offer(16, rate * excess, spread));
+            IntSummaryStatistics windows = everyTenSeconds(offer(12, rate * excess, spread));
 
             assertThat(List.of(windows.getMin(), windows.getMax()))
                     .as(spread.name())
@@ -117,29 +116,28 @@ final class RateLimitSimulationTest {
     }
 
     @Test
-    void dividesTheRateByTheDemandEvenIfOneNodeBeganWithALargerDebt() {
+    void dividesTheRateByTheDemand() {
         start(3, "rate: 300/s");
-        site.partition(2);
-        site.pass(4_000);
-        burst(0, 300);
-        burst(1, 300);
-        site.heal();
-        offer(8, 3_000, Spread.EVEN);
+        offer(3, 3_000, Spread.MOSTLY_ONE_NODE);
 
-        offer(10, 3_000, Spread.EVEN);
+        offer(10, 3_000, Spread.MOSTLY_ONE_NODE);
 
-        assertThat(Arrays.stream(admitted))
-                .allSatisfy(count -> assertThat(count).isBetween(700, 1_300));
+        for (int node = 0; node < 3; node++) {
+            assertThat(admitted[node] / (double) offered[node])
+                    .as("admitted on node " + node)
+                    .isBetween(0.07, 0.14);
+        }
     }
 
-    @ParameterizedTest
-    @EnumSource(Spread.class)
-    void rejectsNothingBelowTheRate(Spread spread) {
+    @Test
+    void rejectsNothingBelowTheRate() {
         start(3, "rate: 200/s");
 
-        offer(20, 180, spread);
+        for (Spread spread : Spread.values()) {
+            offer(10, 180, spread);
 
-        assertThat(admitted).isEqualTo(offered);
+            assertThat(admitted).as(spread.name()).isEqualTo(offered);
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.l4.Relay;
+import io.millrace.proxy.traffic.policy.Mirror;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -110,6 +111,10 @@ final class BackendCall {
         sender.sentBody.begin();
         long key = readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
+        Mirror mirror = request.plan().forwarding().mirror();
+        if (mirror != null && !upgradeRequested && mirror.admit(request)) {
+            sender.copy = MirroredRequest.start(http, mirror, request, exchange, !downstream.requestComplete());
+        }
         chosen.load(worker).exchangeBegun();
         repeats.begin(chosen);
         search.begin(chosen, key, nowNanos);
@@ -434,6 +439,7 @@ final class BackendCall {
         }
         pool().load(worker).exchangeEnded();
         repeats.giveBack();
+        sender.endCopy();
     }
 
     void addTo(Footprint footprint) {

@@ -4,6 +4,7 @@ import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.Scheme;
+import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -164,8 +165,12 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         onResumed(Decision.CONTINUE);
     }
 
-    /** Begins with the edited request of a {@link Fetch}. Its session and hash key are those of {@code unedited}. */
+    /** Begins with the edited request of a {@link Fetch} or a mirror. Its session and hash key are those of {@code unedited}. */
     void beginFetch(RoutePlan plan, Pool pool, RequestHead edited, RequestHead unedited, Exchange of) {
+        if (pool.sendProxy() != SendProxy.OFF) {
+            // The socket remembers it from now on. The fetch may connect after the client has left.
+            of.request.client().localAddress();
+        }
         take(plan, edited, of.settings);
         recorder.beginFetch(plan, of.recorder, begunNanos);
         request.begin(plan, head, of.request.client(), of.request.trusted(), null);

@@ -90,7 +90,8 @@ public final class Fetch {
     void start(@Nullable Interception waiting, Forwarding route, Pool pool, RequestHead unedited, Exchange of) {
         client = waiting;
         running().fetches.add(this);
-        Forwarding edited = new Forwarding(List.of(), null, route.timeouts(), route.retries(), null, null);
+        Forwarding edited =
+                new Forwarding(List.of(), null, route.timeouts(), route.retries(), null, null, route.mirror());
         RoutePlan plan = new RoutePlan("fetch", NO_ROUTE, List.of(), 0, null, edited, List.of());
         exchange.beginFetch(plan, pool, head, unedited, of);
     }
@@ -164,7 +165,7 @@ public final class Fetch {
         }
     }
 
-    private final class Receiver extends BodilessStream {
+    private final class Receiver extends InternalStream {
 
         Receiver() {
             super(worker);

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.PoolTimeouts;
-import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -127,10 +126,7 @@ public final class Interception {
         if (own) {
             fetch = started;
         }
-        if (pool.sendProxy() != SendProxy.OFF) {
-            // The socket remembers it from now on. The fetch may connect after the client has left.
-            request.client().localAddress();
-        }
+
         RequestHead unedited = copyOf(request.head());
         started.start(own ? this : null, request.plan().forwarding(), pool, unedited, exchange);
         http.giveBack(unedited);

@@ -17,6 +17,10 @@ final class RequestSender {
 
     final SentBody sentBody = new SentBody();
 
+    /** The copy that a mirror gets; null for none. */
+    @Nullable
+    MirroredRequest copy;
+
     private final BackendCall call;
     private final Exchange exchange;
     private final Request request;
@@ -51,6 +55,9 @@ final class RequestSender {
             call.fail(Failure.BODY_TOO_LARGE);
             return;
         }
+        if (copy != null) {
+            copy.onData(source, bytes);
+        }
         if (call.upstream().mayRefuse() || keepsBodyForRetries()) {
             sentBody.add(source, bytes);
         } else {
@@ -61,7 +68,7 @@ final class RequestSender {
 
     /** Lets the next {@code bytes} of the request's body come straight from {@code source}, where that is possible. */
     void spliceRequest(TcpSocket source, long bytes) {
-        if (call.upstreamOrNull() != null) {
+        if (call.upstreamOrNull() != null && (copy == null || !copy.wantsBody())) {
             sentBody.pass();
             call.upstream().spliceRequest(source, bytes);
         }
@@ -81,6 +88,9 @@ final class RequestSender {
 
     /** The request is complete. */
     void requestEnd(byte @Nullable [] trailers, int trailersLength) {
+        if (copy != null) {
+            copy.onBodyEnd(trailers, trailersLength);
+        }
         if (trailers == null) {
             sentBody.end();
         } else {
@@ -94,6 +104,18 @@ final class RequestSender {
     void flushRequest() {
         if (call.upstreamOrNull() != null) {
             call.upstream().flush();
+        }
+        if (copy != null) {
+            copy.flush();
+        }
+    }
+
+    /** The call has ended. Its copy may go on alone. */
+    void endCopy() {
+        MirroredRequest ended = copy;
+        if (ended != null) {
+            copy = null;
+            ended.onOriginalEnd(recorder.course().status());
         }
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class Subrequest extends BodilessStream {
+final class Subrequest extends InternalStream {
     private static final int MAX_BODY_BYTES = 64 * 1024;
 
     /** The head is made from one that has passed its listener's limits. */
@@ -112,15 +112,4 @@ final class Subrequest extends BodilessStream {
         exchange.dispose();
         listener.accept(new SubrequestResponse(failure.status() > 502 ? failure.status() : 502, List.of(), "", true));
     }
-
-    @Override
-    public boolean writable() {
-        return true;
-    }
-
-    @Override
-    public void answerInterim(ResponseHead head) {}
-
-    @Override
-    public void flushAnswer() {}
 }

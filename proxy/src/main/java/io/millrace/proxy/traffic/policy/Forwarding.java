@@ -17,9 +17,11 @@ public record Forwarding(
         RouteTimeouts timeouts,
         @Nullable Retries retries,
         @Nullable Interceptor interceptor,
-        @Nullable InternalRedirect internalRedirect) {
+        @Nullable InternalRedirect internalRedirect,
+        @Nullable Mirror mirror) {
 
-    public static final Forwarding PLAIN = new Forwarding(List.of(), null, RouteTimeouts.INHERITED, null, null, null);
+    public static final Forwarding PLAIN =
+            new Forwarding(List.of(), null, RouteTimeouts.INHERITED, null, null, null, null);
 
     public Forwarding {
         edits = List.copyOf(edits);

@@ -21,6 +21,7 @@ public final class PlanBuilder {
     private @Nullable Retries retries;
     private @Nullable Interceptor interceptor;
     private @Nullable InternalRedirect internalRedirect;
+    private @Nullable Mirror mirror;
 
     public void filterRequests(RequestFilter filter) {
         requestFilters.add(filter);
@@ -59,6 +60,10 @@ public final class PlanBuilder {
         this.internalRedirect = internalRedirect;
     }
 
+    public void mirror(Mirror mirror) {
+        this.mirror = mirror;
+    }
+
     /** Adds the filters and edits of a listener's policy, which can have no other steps. */
     public void include(PlanBuilder shared) {
         if (shared.action != null || !shared.forwarding(List.of()).equals(Forwarding.PLAIN)) {
@@ -92,6 +97,6 @@ public final class PlanBuilder {
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {
-        return new Forwarding(edits, bodyLimit, timeouts, retries, interceptor, internalRedirect);
+        return new Forwarding(edits, bodyLimit, timeouts, retries, interceptor, internalRedirect, mirror);
     }
 }

@@ -31,7 +31,8 @@ public final class PolicyCounter {
         return label;
     }
 
-    void increment() {
+    /** Counts an outcome that comes too late for the access log. */
+    public void increment() {
         count.increment();
     }
 

@@ -7,13 +7,13 @@ import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
-/** The client's side of an exchange that Millrace starts itself: its request has no body and asks for no upgrade. */
+/** The client's side of an exchange that Millrace starts itself. It asks for no upgrade, and by default has no body. */
 @NullMarked
-abstract class BodilessStream implements DownstreamStream {
+abstract class InternalStream implements DownstreamStream {
 
     private final PrivateUpstreams privateUpstreams;
 
-    BodilessStream(Worker worker) {
+    InternalStream(Worker worker) {
         privateUpstreams = new PrivateUpstreams(worker);
         // Closed, so that a connection that has carried a login is never used again.
         privateUpstreams.close();
@@ -26,6 +26,17 @@ abstract class BodilessStream implements DownstreamStream {
 
     @Override
     public void resumeRequest() {}
+
+    @Override
+    public boolean writable() {
+        return true;
+    }
+
+    @Override
+    public void answerInterim(ResponseHead head) {}
+
+    @Override
+    public void flushAnswer() {}
 
     @Override
     public boolean requestComplete() {
