@@ -57,6 +57,12 @@ final class VirtualAddressSite extends LabSite {
      * @param databaseCount the number of {@link DatabasePools}; with none, no pool has a health check
      */
     VirtualAddressSite(String address, int databaseCount, IntFunction<String> ha) throws IOException {
+        this(address, databaseCount, ha, host -> "");
+    }
+
+    /** @param listener one more item of a node's {@code listeners} */
+    VirtualAddressSite(String address, int databaseCount, IntFunction<String> ha, IntFunction<String> listener)
+            throws IOException {
         super(LEADERS, NODES);
         databases = new DatabasePools(this, databaseCount);
         String backends = NamedBackends.ports().stream()
@@ -64,11 +70,11 @@ final class VirtualAddressSite extends LabSite {
                 .collect(Collectors.joining(", "));
         String check = databaseCount == 0 ? "" : "health-check: { type: tcp }";
         for (int host : NODES) {
+            String listeners = databases.listeners(address) + listener.apply(host);
             configure(
                     host,
                     "lan",
-                    CONFIG.formatted(
-                            address, backends, check, databases.listeners(address), databases.pools(), ha.apply(host)));
+                    CONFIG.formatted(address, backends, check, listeners, databases.pools(), ha.apply(host)));
         }
         clients = startJava(CLIENTS, "clients", StickyClients.class, address, Integer.toString(databaseCount));
         startBackends(BACKENDS);

@@ -13,10 +13,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real Keepalived with the generated files in front of three nodes, under HTTP and UDP load from sticky clients. */
+/**
+ * Real Keepalived with the generated files in front of three nodes, under HTTP and UDP load from sticky clients. After
+ * each move, ngtcp2 reaches the new holder over HTTP/3.
+ */
 @Tag("lab")
 @Timeout(600)
 final class VrrpIT {
+    private static final String HTTP3_LISTENER = """
+              - name: quic
+                bind: "%1$s:8443"
+                protocol: https
+                http3: on
+                tls: { certificates: { certificate: node-%2$d.pem, key: node-%2$d.key } }
+                respond: { body: node-%2$d }
+            """;
+
     @AutoClose
     private VirtualAddressSite site;
 
@@ -25,9 +37,14 @@ final class VrrpIT {
     @Test
     void theAddressMovesAndEveryClientKeepsItsBackend() throws IOException {
         assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
-        site = new VirtualAddressSite(VrrpGroup.ADDRESS, 0, host -> VrrpGroup.ha(host, ""));
+        site = new VirtualAddressSite(
+                VrrpGroup.ADDRESS,
+                0,
+                host -> VrrpGroup.ha(host, ""),
+                host -> HTTP3_LISTENER.formatted(VrrpGroup.ADDRESS, host));
         vrrp = new VrrpGroup(site);
         vrrp.start(site::startNode);
+        assertHttp3ServedBy(vrrp.awaitOneHolder());
 
         cutOffTheHolder();
         killTheHolder();
@@ -64,6 +81,7 @@ final class VrrpIT {
         NODES.forEach(site::awaitReady);
         vrrp.awaitOneHolder();
         site.awaitAllServed("VRRP node " + host + " is back", System.nanoTime(), SHORT_SILENCE);
+        assertHttp3ServedBy(vrrp.awaitOneHolder());
     }
 
     private void restart(int host) {
@@ -80,5 +98,19 @@ final class VrrpIT {
                 "VRRP restart of " + (holder ? "the holder" : "a standby"), settledNanos, SHORT_SILENCE);
         assertThat(report.lostLate()).as("failed requests in %s", report).isZero();
         assertThat(vrrp.holders()).containsExactly(successor);
+        assertHttp3ServedBy(successor);
+    }
+
+    /** The client's socket is connected, so it takes responses only from the virtual address. */
+    private void assertHttp3ServedBy(int host) {
+        String script = """
+                cd '%1$s'
+                : > name
+                timeout 60 gtlsclient --quiet --exit-on-all-streams-close --download=. %2$s 8443 https://%2$s/name >&2
+                cat name
+                """.formatted(site.file(""), VrrpGroup.ADDRESS);
+        assertThat(site.shell(VirtualAddressSite.CLIENTS, script))
+                .as(site::logs)
+                .isEqualTo("node-" + host);
     }
 }
