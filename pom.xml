@@ -49,6 +49,7 @@
     <re2j.version>1.8</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.22.1</commons-codec.version>
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
@@ -209,6 +210,11 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus-jose-jwt.version}</version>
       </dependency>
       <dependency>
         <groupId>org.shredzone.acme4j</groupId>
