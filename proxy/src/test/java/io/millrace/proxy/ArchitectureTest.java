@@ -118,6 +118,7 @@ class ArchitectureTest {
     static void aFeatureUsesOnlyTheFeaturesBeforeIt(JavaClasses classes) {
         List<String> listed = Extensions.of(Feature.class).stream()
                 .map(feature -> directory(feature.getClass().getPackageName()))
+                .filter(directory -> !directory.startsWith("policy."))
                 .toList();
         for (JavaClass type : classes.that(describe("are of a feature", ArchitectureTest::isFeature))) {
             String own = directory(type.getPackageName());

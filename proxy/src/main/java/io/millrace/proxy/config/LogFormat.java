@@ -25,6 +25,7 @@ public record LogFormat(boolean json, List<LogPart> parts) {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9!#$&'*+.^_`|~-]{1,64}");
     private static final String HEADER = "header.";
 
+    private static final String CLAIM = "claim.";
     private static final String CLF =
             "%{client} - %{client_name} [%{time_common}] \"%{request}\" %{status_common} %{bytes_out}"
                     + " \"%{header.referer}\" \"%{header.user-agent}\"";
@@ -183,6 +184,13 @@ public record LogFormat(boolean json, List<LogPart> parts) {
                 throw new Refused("\"%{" + name + "}\" names no field", "%{header.name}, such as %{header.user-agent}");
             }
             return new LogPart.RequestField(field.toLowerCase(Locale.ROOT));
+        }
+        if (name.startsWith(CLAIM)) {
+            String claim = name.substring(CLAIM.length());
+            if (!claim.matches(LogPart.Claim.FORM)) {
+                throw new Refused("\"%{" + name + "}\" names no claim in", "%{claim.name}, such as %{claim.sub}");
+            }
+            return new LogPart.Claim(claim);
         }
         LogField field = LogField.ofWordOrNull(name);
         if (field == null) {

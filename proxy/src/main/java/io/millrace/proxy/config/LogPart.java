@@ -11,4 +11,16 @@ public sealed interface LogPart {
 
     /** The first field of that name of the request's head; {@code name} is in lower case. */
     record RequestField(String name) implements LogPart {}
+
+    /** A claim of the request's verified token. */
+    record Claim(String name) implements LogPart {
+        public static final int MAX_NAME = 128;
+
+        /** Visible ASCII without braces. */
+        static final String FORM = "[!-z|~]{1," + MAX_NAME + "}";
+
+        public static ScalarType<String> nameType() {
+            return Scalars.text("a claim name such as sub", MAX_NAME, FORM, text -> text);
+        }
+    }
 }

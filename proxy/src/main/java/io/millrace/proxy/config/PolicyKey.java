@@ -65,6 +65,16 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
         return List.of();
     }
 
+    /** Whether it verifies a token, whose claims other policies can then use. */
+    default boolean providesClaims(V value) {
+        return false;
+    }
+
+    /** Whether it needs the claims of a token. The reader checks that some policy provides them. */
+    default boolean usesClaims(V value) {
+        return false;
+    }
+
     /** What a route has that sets this section to {@code off}; null if that equals leaving it out. */
     default @Nullable PolicyConfig off() {
         return merge() == Merge.ROUTE_ONLY || phase() == Phase.ACTION ? null : new PolicyOff(key().name());

@@ -113,6 +113,38 @@ public final class PolicySpec {
     static void checkListener(Values listener, Reading reading) {
         OF_LISTENER.forEach(type -> check(type, listener, reading));
         checkActions(listener, reading);
+        checkClaims(listener, reading);
+    }
+
+    /** A listener's policy may use the claims of any of its routes, and a route's those of the listener. */
+    private static void checkClaims(Values listener, Reading reading) {
+        if (OF_LISTENER.stream().anyMatch(type -> providesClaims(type, listener))) {
+            return;
+        }
+        List<Values> routes = CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
+                .map(Located::value)
+                .toList();
+        List<Values> without = routes.stream()
+                .filter(route -> TYPES.stream().noneMatch(type -> providesClaims(type, route)))
+                .toList();
+        without.forEach(route -> TYPES.forEach(type -> refuseClaims(type, route, reading)));
+        if (without.size() == routes.size()) {
+            OF_LISTENER.forEach(type -> refuseClaims(type, listener, reading));
+        }
+    }
+
+    private static <V> boolean providesClaims(PolicyKey<V, ?> type, Values owner) {
+        V value = owner.of(type.key());
+        return value != null && type.providesClaims(value);
+    }
+
+    private static <V> void refuseClaims(PolicyKey<V, ?> type, Values owner, Reading reading) {
+        Located<V> value = owner.located(type.key());
+        if (value != null && value.value() != null && type.usesClaims(value.value())) {
+            reading.refuse(
+                    value.spot(),
+                    "uses a claim, but no token is verified (expected: auth.jwt on the route or its listener)");
+        }
     }
 
     /** Checks the policies of a route, and that it has exactly one action. */

@@ -89,6 +89,10 @@ public record ValueTemplate(String text, List<LogPart> parts) {
         return part;
     }
 
+    public boolean usesClaims() {
+        return parts.stream().anyMatch(LogPart.Claim.class::isInstance);
+    }
+
     public boolean isConstant() {
         return parts.stream().allMatch(LogPart.Literal.class::isInstance);
     }

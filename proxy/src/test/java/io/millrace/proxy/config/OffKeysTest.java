@@ -87,6 +87,7 @@ final class OffKeysTest {
             "port",
             "query",
             "regex",
+            "scopes",
             "send",
             "service",
             "services",

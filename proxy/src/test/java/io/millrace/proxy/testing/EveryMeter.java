@@ -45,6 +45,7 @@ public final class EveryMeter implements AutoCloseable {
                     access-log: { to: %1$s/access.log }
                     routes:
                       - { match: { host: "*.example.com", path: /v1/ }, pool: app, max-body: 1MiB }
+                      - { match: { path: /jwt/ }, pool: app, auth: { jwt: { issuer: a, audience: a, keys: %1$s/a.pem } } }
                       - { pool: app, cache: on }
                   - name: secure
                     bind: 127.0.0.1:0

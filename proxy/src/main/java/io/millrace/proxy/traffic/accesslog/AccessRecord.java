@@ -9,6 +9,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What is known of one exchange or connection, gathered while it goes on.
@@ -72,6 +73,7 @@ public final class AccessRecord {
     Scheme schemeOrNull;
     int listenerPort;
     String userOrNull;
+    Map<String, String> claims = Map.of();
     Spoken spoken;
     Course course;
     long datagramsIn;
@@ -103,6 +105,7 @@ public final class AccessRecord {
         schemeOrNull = null;
         listenerPort = 0;
         userOrNull = null;
+        claims = Map.of();
         spoken = protocol;
         course = numbers;
         texts = 0;
@@ -244,6 +247,11 @@ public final class AccessRecord {
     /** The authenticated user, one character for each byte. */
     public void user(String name) {
         userOrNull = name;
+    }
+
+    /** The claims of the verified token, one character for each byte. */
+    public void claims(Map<String, String> verified) {
+        claims = verified;
     }
 
     /** The route's name in metrics. */

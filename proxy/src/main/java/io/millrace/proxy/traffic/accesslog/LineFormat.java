@@ -19,8 +19,14 @@ public final class LineFormat {
      * @param before text as it stands, empty for none
      * @param fieldOrNull what is known, or null for a field of the request
      * @param slot of the text that it takes, -1 for none
+     * @param claimOrNull the name of the claim that it writes instead
      */
-    private record Step(FixedText before, LogField fieldOrNull, int slot) {}
+    private record Step(FixedText before, LogField fieldOrNull, int slot, String claimOrNull) {
+
+        Step(FixedText before, LogField fieldOrNull, int slot) {
+            this(before, fieldOrNull, slot, null);
+        }
+    }
 
     private final Step[] steps;
     private final List<byte[]> fieldNames = new ArrayList<>();
@@ -43,18 +49,26 @@ public final class LineFormat {
                 before.append(literal.text());
                 continue;
             }
-            Step step = part instanceof LogPart.Known fact ? known(fact.field()) : field((LogPart.RequestField) part);
+            Step step = step(part);
             if (json) {
                 before.append(planned.isEmpty() ? "" : ",")
                         .append('"')
                         .append(name(part))
                         .append("\":");
             }
-            planned.add(new Step(new FixedText(before.toString()), step.fieldOrNull(), step.slot()));
+            planned.add(
+                    new Step(new FixedText(before.toString()), step.fieldOrNull(), step.slot(), step.claimOrNull()));
             before.setLength(0);
         }
         steps = planned.toArray(Step[]::new);
         after = new FixedText(before + (json ? "}" : ""));
+    }
+
+    private Step step(LogPart part) {
+        if (part instanceof LogPart.Claim claim) {
+            return new Step(null, null, -1, claim.name());
+        }
+        return part instanceof LogPart.Known fact ? known(fact.field()) : field((LogPart.RequestField) part);
     }
 
     private Step known(LogField field) {
@@ -112,7 +126,9 @@ public final class LineFormat {
         out.begin(json);
         for (Step step : steps) {
             out.asItStands(step.before());
-            if (step.fieldOrNull() == null) {
+            if (step.claimOrNull() != null) {
+                out.claim(record, step.claimOrNull());
+            } else if (step.fieldOrNull() == null) {
                 out.text(record, step.slot());
             } else {
                 out.fact(step.fieldOrNull(), step.slot(), record);

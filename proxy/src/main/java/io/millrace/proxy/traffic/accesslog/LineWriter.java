@@ -69,6 +69,11 @@ final class LineWriter {
         }
     }
 
+    void claim(AccessRecord record, String name) {
+        String value = record.claims.get(name);
+        user(value == null ? null : value.substring(0, Math.min(value.length(), AccessRecord.MAX_TEXT_BYTES)));
+    }
+
     void fact(LogField field, int slot, AccessRecord record) {
         switch (field) {
             case TIME -> time(iso, record);

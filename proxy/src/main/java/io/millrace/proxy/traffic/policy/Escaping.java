@@ -28,15 +28,25 @@ public enum Escaping {
             return;
         }
         for (int i = from; i < to; i++) {
-            int octet = text[i] & 0xff;
-            if (escapes(octet)) {
-                out.add(this == HTML ? "&#x" : this == JSON ? "\\u00" : "%");
-                out.add(HEX.charAt(octet >> 4));
-                out.add(HEX.charAt(octet & 0xf));
-                out.add(this == HTML ? ";" : "");
-            } else {
-                out.add(octet);
-            }
+            write(text[i] & 0xff, out);
+        }
+    }
+
+    /** Writes one byte for each character. */
+    void write(String text, TextBuffer out) {
+        for (int i = 0; i < text.length(); i++) {
+            write(text.charAt(i), out);
+        }
+    }
+
+    private void write(int octet, TextBuffer out) {
+        if (escapes(octet)) {
+            out.add(this == HTML ? "&#x" : this == JSON ? "\\u00" : "%");
+            out.add(HEX.charAt(octet >> 4));
+            out.add(HEX.charAt(octet & 0xf));
+            out.add(this == HTML ? ";" : "");
+        } else {
+            out.add(octet);
         }
     }
 

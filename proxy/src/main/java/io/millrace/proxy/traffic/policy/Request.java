@@ -191,6 +191,9 @@ public final class Request {
     public void setClaims(Map<String, String> verified) {
         authenticated = true;
         claims = verified;
+        if (record != null) {
+            record.claims(verified);
+        }
     }
 
     /** Adds a Set-Cookie header to whatever response the request gets. */

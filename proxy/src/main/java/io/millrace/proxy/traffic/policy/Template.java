@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -95,6 +96,9 @@ public final class Template {
         if (part instanceof LogPart.RequestField header) {
             HeaderName name = HeaderName.of(header.name());
             return (request, out) -> writeHeader(name, request, escaping, out);
+        }
+        if (part instanceof LogPart.Claim claim) {
+            return (request, out) -> escaping.write(Objects.requireNonNullElse(request.claim(claim.name()), ""), out);
         }
         LogField field = ((LogPart.Known) part).field();
         return switch (field) {

@@ -88,7 +88,8 @@ final class KnownDirectives {
             dav_\\w+ create_full_put_path empty_gif proxy_store\\w* = off : Millrace only reads files; keep nginx as a backend for this part
             health_check check match : set the pool's health-check by hand
             proxy_cache_purge : use millrace ctl purge
-            secure_link\\w* auth_jwt\\w* auth_ldap\\w* auth_pam\\w* modsecurity\\w* = off : Millrace has no such check; move it to a service for auth.forward
+            auth_jwt\\w* = off : set auth.jwt by hand
+            secure_link\\w* auth_ldap\\w* auth_pam\\w* modsecurity\\w* = off : Millrace has no such check; move it to a service for auth.forward
             geoip\\w* : routes cannot match a country; list its networks in access
             """);
 

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.MatchConfig;
 import io.millrace.proxy.config.PolicyConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,20 @@ sealed interface AuthConfig extends PolicyConfig {
         public String describe() {
             return "auth: forward to pool " + pool + ", path " + path.replaceFirst("\\?.*", "")
                     + (copyHeaders.isEmpty() ? "" : ", copy " + String.join(", ", copyHeaders));
+        }
+    }
+
+    /** A bearer token must be signed with one of the keys and meet the rules. */
+    record Jwt(KeySource keys, TokenRules rules) implements AuthConfig {
+
+        @Override
+        public String describe() {
+            return "auth: jwt, issuer " + rules.issuer() + ", audience " + String.join(" or ", rules.audiences())
+                    + ", keys from " + keys.location().label()
+                    + (rules.scopes().isEmpty() ? "" : ", scopes " + String.join(" ", rules.scopes()))
+                    + rules.claims().stream()
+                            .map(claim -> ", claim " + claim.name())
+                            .collect(Collectors.joining());
         }
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -96,7 +97,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             "Ask a service such as oauth2-proxy or Authelia about each request");
 
     private static final Section METHODS =
-            new Section(List.of(BASIC, FORWARD), Map.of("minProperties", 1, "maxProperties", 1));
+            new Section(List.of(BASIC, FORWARD, JwtSpec.KEY), Map.of("minProperties", 1, "maxProperties", 1));
 
     /** What {@code off} is read as. */
     private static final Values OFF = new Values(Map.of());
@@ -132,6 +133,9 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
         if (basic != null) {
             return new AuthConfig.Basic(basic.of(USERS_FILE), basic.of(REALM));
         }
+        if (auth.of(JwtSpec.KEY) != null) {
+            return JwtSpec.build(auth.of(JwtSpec.KEY));
+        }
         if (forward == null) {
             return new AuthConfig.Off();
         }
@@ -154,8 +158,14 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     @Override
     public void check(Located<Values> auth, Reading reading) {
         if (!auth.value().equals(OFF)
-                && auth.value().says(BASIC) == auth.value().says(FORWARD)) {
-            reading.refuse(auth.spot(), "not one method (expected: either basic or forward)");
+                && Stream.of(BASIC, FORWARD, JwtSpec.KEY)
+                                .filter(auth.value()::says)
+                                .count()
+                        != 1) {
+            reading.refuse(auth.spot(), "not one method (expected: one of basic, forward, jwt)");
+        }
+        if (auth.value().of(JwtSpec.KEY) != null) {
+            JwtSpec.check(auth.value().of(JwtSpec.KEY), reading);
         }
         Values forward = auth.value().of(FORWARD);
         List<Located<String>> names = forward == null ? List.of() : CrossChecks.present(forward.items(COPY_HEADERS));
@@ -169,6 +179,11 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
                 reading.refuse(name.spot(), reserved, name.value());
             }
         }
+    }
+
+    @Override
+    public boolean providesClaims(Values auth) {
+        return auth.says(JwtSpec.KEY);
     }
 
     private record MethodOrOff() implements ValueType<Values> {
@@ -200,6 +215,8 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     public void compile(AuthConfig config, PolicyContext context, PlanBuilder plan) {
         if (config instanceof AuthConfig.Forward forward) {
             plan.filterRequests(new ForwardAuth(forward, context.pool(forward.pool()), context.scope()));
+        } else if (config instanceof AuthConfig.Jwt jwt) {
+            plan.filterRequests(new JwtAuth(jwt, context.part(JwtPart.class), context.scope()));
         } else {
             plan.filterRequests(new BasicAuth((AuthConfig.Basic) config, context.scope()));
         }
@@ -216,6 +233,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     public List<String> habits() {
         return List.of(
                 "listeners : authbasic(userfile)? : write auth: { basic: { users-file: FILE } }",
-                "listeners : authrequest : write auth: { forward: { pool: NAME } }");
+                "listeners : authrequest : write auth: { forward: { pool: NAME } }",
+                "listeners : authjwt(keyfile|keyrequest)? : write auth: { jwt: { issuer: ISSUER, audience: NAME, keys: FILE } }");
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.auth;
 
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -13,8 +13,13 @@ final class HelperThreads {
 
     private HelperThreads() {}
 
+    /** The size of a pool that computes. It leaves at least half of the cores to the workers. */
+    static int forComputing() {
+        return Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+    }
+
     /** A pool that rejects a task when {@code maxQueued} others wait. */
-    static Executor pool(String name, int threads, int maxQueued) {
+    static ExecutorService pool(String name, int threads, int maxQueued) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxQueued), task -> {
                     Thread thread = new Thread(task, name);

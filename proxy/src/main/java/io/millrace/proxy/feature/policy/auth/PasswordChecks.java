@@ -34,11 +34,8 @@ final class PasswordChecks {
     private static final int MAX_CACHED = 10_000;
     private static final Duration CACHED_FOR = Duration.ofMinutes(10);
 
-    /** Leaves at least half of the cores to the workers. */
-    static final PasswordChecks SHARED = new PasswordChecks(HelperThreads.pool(
-            "millrace-passwords",
-            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2)),
-            MAX_QUEUED));
+    static final PasswordChecks SHARED =
+            new PasswordChecks(HelperThreads.pool("millrace-passwords", HelperThreads.forComputing(), MAX_QUEUED));
 
     enum Result {
         VALID,

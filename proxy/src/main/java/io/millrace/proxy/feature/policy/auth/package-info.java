@@ -1,2 +1,2 @@
-/** The {@code auth} policy. The entry type is {@link AuthSpec}. Hashes and file reads run on threads of their own. */
+/** The {@code auth} policy. The entry type is {@link AuthSpec}. Hashes, signatures and reads have their own threads. */
 package io.millrace.proxy.feature.policy.auth;

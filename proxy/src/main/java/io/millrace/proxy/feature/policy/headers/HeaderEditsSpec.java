@@ -82,6 +82,14 @@ public final class HeaderEditsSpec {
         return List.of(remove, set, orDefault, add);
     }
 
+    private static boolean hasClaims(@Nullable Map<String, ValueTemplate> headers) {
+        return headers != null && headers.values().stream().anyMatch(ValueTemplate::usesClaims);
+    }
+
+    private boolean usesClaims(Values values) {
+        return Stream.of(set, orDefault, add).anyMatch(key -> hasClaims(values.of(key)));
+    }
+
     private List<Edit> edits(Values values) {
         List<StatusRange> statuses =
                 values.items(STATUS).stream().map(Located::value).toList();
@@ -118,6 +126,22 @@ public final class HeaderEditsSpec {
         }
 
         @Override
+        public void check(Located<Values> edits, Reading reading) {
+            for (Key<Map<String, ValueTemplate>> key : List.of(REQUEST.orDefault, REQUEST.add)) {
+                if (hasClaims(edits.value().of(key))) {
+                    reading.refuse(
+                            edits.value().located(key).spot(),
+                            key.name() + " keeps the client's header, which could pass for the claim (expected: set)");
+                }
+            }
+        }
+
+        @Override
+        public boolean usesClaims(Values values) {
+            return REQUEST.usesClaims(values);
+        }
+
+        @Override
         public void compile(HeaderEditsConfig config, PolicyContext context, PlanBuilder plan) {
             if (!config.edits().isEmpty()) {
                 plan.editRequests(new HeaderEdits(config, context.listener(), context.scope()));
@@ -144,6 +168,11 @@ public final class HeaderEditsSpec {
                     groups.stream()
                             .flatMap(group -> RESPONSE.edits(group.value()).stream())
                             .toList());
+        }
+
+        @Override
+        public boolean usesClaims(List<Located<Values>> groups) {
+            return CrossChecks.present(groups).stream().anyMatch(group -> RESPONSE.usesClaims(group.value()));
         }
 
         /** A status in a list item of its own would leave the next item's edits without a condition. */

@@ -9,7 +9,7 @@ final class AuthSpecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            auth: {}                                               | 26 | either basic or forward
+            auth: {}                                               | 26 | one of basic, forward, jwt
             auth: on                                               | 26 | basic, forward
             auth: { basic: { users-file: missing } }               | 49 | no such file
             auth: { forward: { pool: q } }                         | 45 | unknown pool "q"

@@ -1,0 +1,16 @@
+package io.millrace.proxy.feature.policy.auth;
+
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import org.jspecify.annotations.NullMarked;
+
+/** The node's side of {@code auth.jwt}: the keys, the token cache and their threads. */
+@NullMarked
+public final class JwtFeature implements Feature {
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new JwtPart();
+    }
+}

@@ -1,0 +1,194 @@
+package io.millrace.proxy.feature.policy.auth;
+
+import io.millrace.proxy.config.Refused;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current keys of one source. A thread of its own reads them again, so a slow provider delays no other.
+ *
+ * <p>Errors: a failed read keeps the last keys. Threading: any thread.
+ */
+@NullMarked
+final class WatchedKeys implements AutoCloseable {
+    /** The least time between two reads that tokens cause. */
+    static final long DEMAND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(WatchedKeys.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final KeySource source;
+    private final LongSupplier clock;
+    private final LongAdder failures;
+    private final ThreadGroup group = new ThreadGroup("millrace-jwt-keys");
+    private final ScheduledThreadPoolExecutor reader;
+
+    private volatile KeySet keys;
+    private volatile long confirmedNanos;
+
+    // Guarded by this.
+    private @Nullable CompletableFuture<Void> running;
+    private @Nullable Future<?> timer;
+    private long demandedNanos;
+
+    // Owned by the reader.
+    private long retryNanos = FIRST_RETRY_NANOS;
+    private long warnedNanos;
+    private boolean warned;
+
+    /** @param earlier one for the same file or URL with other settings, whose keys and counts this one continues */
+    WatchedKeys(KeySource source, @Nullable WatchedKeys earlier, LongSupplier clock) {
+        this.source = source;
+        this.clock = clock;
+        long nowNanos = clock.getAsLong();
+        demandedNanos = nowNanos - DEMAND_INTERVAL_NANOS;
+        warnedNanos = nowNanos - LOG_INTERVAL_NANOS;
+        failures = earlier == null ? new LongAdder() : earlier.failures;
+        if (earlier != null && earlier.source.location().equals(source.location())) {
+            keys = earlier.keys;
+            confirmedNanos = earlier.confirmedNanos;
+        } else {
+            keys = source.location() instanceof KeyLocation.File file ? file.keys() : KeySet.EMPTY;
+            confirmedNanos = nowNanos;
+        }
+        reader = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(group, task, group.getName());
+            thread.setDaemon(true);
+            return thread;
+        });
+        reader.setRemoveOnCancelPolicy(true);
+    }
+
+    KeySource source() {
+        return source;
+    }
+
+    KeySet current() {
+        return keys;
+    }
+
+    LongAdder failures() {
+        return failures;
+    }
+
+    double ageSeconds() {
+        return (clock.getAsLong() - confirmedNanos) / 1e9;
+    }
+
+    /** Reads the keys now, unless a read is under way, and from then on periodically. */
+    synchronized void refresh() {
+        if (running == null && !reader.isShutdown()) {
+            running = new CompletableFuture<>();
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            reader.execute(this::read);
+        }
+    }
+
+    /** Returns the read that a token with an unknown key may wait for; null if the last one was too recent. */
+    synchronized @Nullable CompletableFuture<Void> demand() {
+        if (running == null && clock.getAsLong() - demandedNanos >= DEMAND_INTERVAL_NANOS) {
+            demandedNanos = clock.getAsLong();
+            refresh();
+        }
+        return running;
+    }
+
+    private void read() {
+        long delayNanos = Math.min(retryNanos, source.refresh().toNanos());
+        retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
+        try {
+            use(
+                    source.location() instanceof KeyLocation.File file
+                            ? KeyParser.file(file.path())
+                            : download(((KeyLocation.Url) source.location()).uri()));
+            delayNanos = source.refresh().toNanos();
+            retryNanos = FIRST_RETRY_NANOS;
+        } catch (IOException | IllegalArgumentException failure) {
+            fail(String.valueOf(failure.getMessage()));
+        } catch (RuntimeException unexpected) {
+            fail(unexpected.getClass().getName());
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        } finally {
+            finish(delayNanos);
+        }
+    }
+
+    private KeySet download(URI url) throws IOException, InterruptedException {
+        try {
+            return KeyParser.published(JwksDownload.get(url, source.trusted(), TIMEOUT));
+        } finally {
+            // Java 17 cannot close an HTTP client. This ends its thread, which closes its connection.
+            group.interrupt();
+            Thread.interrupted();
+        }
+    }
+
+    /** A valid set without keys withdraws them all, and is also reported as a failure. */
+    private void use(KeySet read) throws IOException {
+        boolean changed = !read.equals(keys);
+        keys = read;
+        if (read.isEmpty()) {
+            throw new IOException(KeySet.NO_USABLE_KEY);
+        }
+        confirmedNanos = clock.getAsLong();
+        if (changed || warned) {
+            LOG.info("jwt keys {}: {} in use", source.location().label(), read.size());
+        }
+        warned = false;
+    }
+
+    private void fail(String reason) {
+        if (reader.isShutdown()) {
+            return;
+        }
+        failures.increment();
+        if (clock.getAsLong() - warnedNanos >= LOG_INTERVAL_NANOS) {
+            warnedNanos = clock.getAsLong();
+            warned = true;
+            LOG.warn(
+                    "jwt keys {}: {}; {}",
+                    source.location().label(),
+                    Refused.printable(reason),
+                    keys.isEmpty() ? "requests with a token get 503" : "the last keys stay in use");
+        }
+    }
+
+    private void finish(long delayNanos) {
+        CompletableFuture<Void> done;
+        synchronized (this) {
+            done = running;
+            running = null;
+            if (!reader.isShutdown()) {
+                timer = reader.schedule(this::refresh, delayNanos, TimeUnit.NANOSECONDS);
+            }
+        }
+        if (done != null) {
+            done.complete(null);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            reader.shutdownNow();
+        }
+        finish(0);
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.proxy.feature.policy.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.GuardSpecsTest;
+import io.millrace.proxy.testing.Certificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The keys of {@code auth.jwt}, and the rules for claims in headers. */
+final class JwtSpecTest {
+    private static final String JWT = "auth: { jwt: { issuer: i, audience: a, ";
+    private static final String VALID = JWT + "keys: 'https://id.test/' } }";
+
+    @TempDir
+    private Path directory;
+
+    private static List<String> problems(String file) {
+        return ConfigReader.read("t.yaml", file) instanceof ConfigReader.Invalid invalid
+                ? invalid.problems().stream().map(Object::toString).toList()
+                : List.of();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            leeway: 0s                                    | 33 | missing key "keys"
+            keys: missing.pem                             | 65 | no such file
+            keys: 'http://id.example.com/'                | 65 | plain http from a public host
+            keys: 'http://192.0.2.1/'                     | 65 | plain http from a public host
+            keys: 'ftp://id.test/'                        | 65 | not a valid URL
+            keys: 'https://a:b@id.test/'                  | 65 | without a user name
+            keys: 'https://a/', scopes: 'a b'             | 87 | one scope
+            keys: 'https://a/', claims: [ sub ]           | 87 | wrong type
+            keys: 'https://a/', claims: { a: { b: c } }   | 92 | wrong type
+            keys: 'https://a/', claims: { a: b, a: c }    | 95 | duplicate
+            """)
+    void reportsAMistakeOnceWithItsPosition(String keys, int column, String message) {
+        GuardSpecsTest.assertMistake(JWT + keys + " } }", column, message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            hunter2                                                 | no key
+            { hunter2                                               | not a JWKS
+            {"keys":[{"kty":"oct","k":"hunter2"}]}                  | no usable key
+            -----BEGIN PUBLIC KEY-----AAAA-----END PUBLIC KEY-----  | cannot be read
+            """)
+    void reportsAKeyFileWithoutQuotingIt(String text, String message) throws IOException {
+        Path file = Files.writeString(directory.resolve("keys"), text);
+
+        assertThat(problems(GuardSpecsTest.file(JWT + "keys: '" + file + "' } }")))
+                .singleElement()
+                .asString()
+                .contains(message)
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aCaFileNeedsAnHttpsUrl() {
+        Path ca = Certificates.writeAuthority(directory, "ca", Certificates.authority());
+
+        assertThat(problems(GuardSpecsTest.file(JWT + "keys: 'http://[::1]/', ca-file: '" + ca + "' } }")))
+                .singleElement()
+                .asString()
+                .contains("ca-file has no effect");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keycloak:8080", "id.auth.svc.cluster.local", "10.0.0.1", "[fd00::1]"})
+    void warnsOfPlainHttpToAPrivateHost(String host) {
+        ConfigReader.Result result =
+                ConfigReader.read("t.yaml", GuardSpecsTest.file(JWT + "keys: 'http://" + host + "/' } }"));
+
+        assertThat(((ConfigReader.Valid) result).warnings().toString()).contains("can forge tokens");
+    }
+
+    @Test
+    void aClaimInAHeaderNeedsATokenAndReplacesTheClientsHeader() {
+        String header = "request-headers: { set: { X-User: '%{claim.sub}' } }";
+        String onListener = "    " + header + "\n";
+        assertThat(problems(GuardSpecsTest.file(VALID + ", " + header))).isEmpty();
+        assertThat(problems(GuardSpecsTest.file(header) + "    " + VALID + "\n"))
+                .isEmpty();
+        assertThat(problems(GuardSpecsTest.file(VALID, "name: a, match: { path: /a }") + onListener))
+                .isEmpty();
+
+        GuardSpecsTest.assertMistake(header, 37, "no token is verified");
+        GuardSpecsTest.assertMistake(header.replace("request", "response"), 38, "no token is verified");
+        assertThat(problems(GuardSpecsTest.file("name: a") + onListener))
+                .singleElement()
+                .asString()
+                .contains("no token is verified");
+        for (String operation : List.of("add", "default")) {
+            assertThat(problems(GuardSpecsTest.file(VALID + ", " + header.replace("set", operation))))
+                    .singleElement()
+                    .asString()
+                    .contains("(expected: set)");
+        }
+    }
+}
