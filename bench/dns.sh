@@ -154,7 +154,4 @@ for ((round = 1; round <= rounds; round++)); do
   done
   echo "${efficiency[millrace]} ${efficiency[gdnsd]}" | awk '{ print $1 / $2 }' >>"$work/ratios"
 done
-sort -g "$work/ratios" | awk '{ ratio[NR] = $1 } END {
-  median = (ratio[int((NR + 1) / 2)] + ratio[int(NR / 2) + 1]) / 2
-  printf "Millrace / gdnsd: %.2f (median of %d rounds; from %.2f to %.2f)\n", median, NR, ratio[1], ratio[NR]
-}'
+print_median 'Millrace / gdnsd' "$work/ratios"

@@ -63,3 +63,11 @@ clean_up() {
   wait
   rm -rf "$1"
 }
+
+# Prints the median and the range of the ratios in the file $2, under the name $1.
+print_median() {
+  sort -g "$2" | awk -v name="$1" '{ ratio[NR] = $1 } END {
+    median = (ratio[int((NR + 1) / 2)] + ratio[int(NR / 2) + 1]) / 2
+    printf "%s: %.2f (median of %d rounds; from %.2f to %.2f)\n", name, median, NR, ratio[1], ratio[NR]
+  }'
+}

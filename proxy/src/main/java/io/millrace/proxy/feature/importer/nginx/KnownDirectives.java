@@ -74,7 +74,7 @@ final class KnownDirectives {
             resolver : names are resolved by /etc/resolv.conf, unless you set dns.servers
             add_trailer : no trailer is added
             slice = 0 : the cache fetches whole responses
-            mirror mirror_request_body = off : requests are not mirrored
+            mirror mirror_request_body = off : requests are not mirrored; add mirror: { pool: NAME } to the route
             queue : requests above max_conns do not wait; see the pool's limits.queue
             mp4\\w* flv : files are served as they are, and players seek with range requests
             opentracing\\w* otel_\\w+ = off : no traces are sent; see tracing
