@@ -65,6 +65,7 @@ final class OffKeysTest {
             "bandwidth-group",
             "body",
             "certificates",
+            "claim",
             "command",
             "datacenter",
             "else",

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -43,7 +46,11 @@ final class RouteExamplesIT {
     @AutoClose
     private Nginx second;
 
+    private final List<Node> nodes = new ArrayList<>();
+
+    /** The one that curl uses. */
     private Node node;
+
     private String version = "--http1.1";
 
     @BeforeEach
@@ -66,22 +73,29 @@ final class RouteExamplesIT {
     }
 
     private void start(String example) throws Exception {
+        node = start(example, "one", "");
+    }
+
+    private Node start(String example, String name, String moreKeys) throws Exception {
         String text = Files.readString(EXAMPLES.resolve(example))
                 .replaceAll("bind: \":[0-9]+\"", "bind: 127.0.0.1:0")
                 .replace("10.0.0.1:8080, 10.0.0.2:8080", first.address())
-                .replace("10.0.0.3:8080", second.address());
+                .replaceAll("10.0.0.[34]:8080", second.address())
+                .replace("https://id.example.com/jwks.json", "http://" + first.address() + "/jwks.json");
         Path file = Files.writeString(
-                directory.resolve(example), text + "node: { workers: 2, transport: " + TestTransport.name() + " }\n");
+                directory.resolve(example),
+                text + moreKeys + "node: { name: " + name + ", workers: 2, transport: " + TestTransport.name()
+                        + " }\n");
         ConfigReader.Result result = ConfigReader.readFile(file);
         assertThat(result).isInstanceOf(ConfigReader.Valid.class);
-        node = Node.start(((ConfigReader.Valid) result).config());
+        Node started = Node.start(((ConfigReader.Valid) result).config());
+        nodes.add(started);
+        return started;
     }
 
     @AfterEach
     void stop() {
-        if (node != null) {
-            node.stop(Duration.ZERO);
-        }
+        nodes.forEach(started -> started.stop(Duration.ZERO));
     }
 
     /** Runs curl with every connection directed to {@code listener}, and returns its output. */
@@ -147,16 +161,34 @@ final class RouteExamplesIT {
     @ValueSource(strings = {"--http1.1", "--http2"})
     void apiGateway(String httpVersion) throws Exception {
         version = httpVersion;
+        OpensslIssuer issuer = new OpensslIssuer(directory.resolve("issuer.key"));
+        first.put("jwks.json", issuer.jwks());
         start("api-gateway.yaml");
         String api = "https://www.example.com";
+        String alice = issuer.authorization("alice", "users", Duration.ofHours(1));
 
         assertThat(curl("api", api + "/ping")).isEqualTo("pong");
-        assertThat(curl("api", "-i", "-H", "X-Internal-User: root", api + "/v1/users/echo/a%2Fb?full=1"))
+        assertThat(curl("api", "-i", "-H", alice, "-H", "X-Internal-User: root", api + "/v1/users/echo/a%2Fb?full=1"))
                 .containsIgnoringCase("cache-control: no-store")
-                .endsWith("\n/echo/a%2Fb?full=1 ip= internal=");
+                .endsWith("\n/echo/a%2Fb?full=1 ip= internal=alice");
+        assertThat(curl("api", "-i", api + "/v1/users/echo"))
+                .contains(" 401")
+                .containsIgnoringCase("www-authenticate: Bearer");
+        String forged =
+                new OpensslIssuer(directory.resolve("other.key")).authorization("alice", "users", Duration.ofHours(1));
+        for (String invalid : List.of(forged, issuer.authorization("alice", "users", Duration.ofHours(-1)))) {
+            assertThat(curl("api", "-i", "-H", invalid, api + "/v1/users/echo")).contains(" 401", "invalid_token");
+        }
+        assertThat(curl(
+                        "api",
+                        "-i",
+                        "-H",
+                        issuer.authorization("alice", "reports", Duration.ofHours(1)),
+                        api + "/v1/users/echo"))
+                .contains(" 403", "insufficient_scope");
         assertThat(curl("api", "-Z", "--no-progress-meter", api + "/v1/reports/name?[1-20]"))
                 .isEqualTo("second\n".repeat(20));
-        assertThat(status("api", "-T", upload(2 << 20), api + "/v1/users/store/large"))
+        assertThat(status("api", "-H", alice, "-T", upload(2 << 20), api + "/v1/users/store/large"))
                 .isEqualTo("413");
         assertThat(status("api", api + "/admin")).isEqualTo("403");
         assertThat(status("api", api + "/v1/login")).isEqualTo("404");
@@ -164,6 +196,47 @@ final class RouteExamplesIT {
                 .containsSubsequence(" 204", " 429")
                 .containsIgnoringCase("retry-after:")
                 .contains("\"too many requests\"");
+    }
+
+    @Test
+    void apiGatewayInACluster() throws Exception {
+        OpensslIssuer issuer = new OpensslIssuer(directory.resolve("issuer.key"));
+        first.put("jwks.json", issuer.jwks());
+        List<String> peers = List.of("127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next());
+        for (String peer : peers) {
+            node = start(
+                    "api-gateway.yaml",
+                    "lb-" + nodes.size(),
+                    "cluster: { bind: " + peer + ", peers: " + peers + " }\n");
+        }
+        String api = "https://www.example.com";
+        String alice = issuer.authorization("alice", "users", Duration.ofHours(1));
+
+        assertThat(curl("api", "-i", "-d", "", api + "/v1/login?[1-5]")).doesNotContain(" 429");
+        // The burst, and then two seconds of the rate.
+        List<String> responses = new ArrayList<>();
+        while (Collections.frequency(responses, "first") < 400) {
+            responses.addAll(curl("api", "-H", alice, api + "/v1/users/name?[1-500]")
+                    .lines()
+                    .toList());
+            assertThat(responses).allMatch(line -> line.equals("first") || line.contains("too many requests"));
+        }
+        assertThat(responses).anyMatch(line -> line.contains("too many requests"));
+        assertThat(curl("api", "-H", issuer.authorization("bob", "users", Duration.ofHours(1)), api + "/v1/users/name"))
+                .isEqualTo("first\n");
+        Await.until(
+                "a copy has the status of its original",
+                () -> node.meters()
+                                .get("millrace.policy.actions")
+                                .tags("route", "users", "outcome", "same")
+                                .functionCounter()
+                                .count()
+                        > 0);
+
+        node = nodes.get(0);
+        assertThat(curl("api", "-i", "-d", "", api + "/v1/login?[1-5]"))
+                .as("the other node has counted five logins")
+                .contains(" 429");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.KeyOn;
 import io.millrace.proxy.config.KeyOnType;
 import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.LogPart;
 import io.millrace.proxy.config.Quantities;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Refused;
@@ -42,10 +43,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
     private record Rate(int requests, Duration period) {}
 
     private static final Key<String> CLAIM = Key.optional(
-            "claim",
-            Scalars.text("the name of a claim such as sub", 256, "[!-~]+", text -> text),
-            "none",
-            "This claim of the token that auth.jwt has verified");
+            "claim", LogPart.Claim.nameType(), "none", "This claim of the token that auth.jwt has verified");
 
     private static final Key<KeyOn<By>> BY = Key.optional(
             "by",
@@ -113,6 +111,12 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
                     limit.value().located(BURST).spot(),
                     "burst too large (expected: at most what the rate allows in 10 years)");
         }
+    }
+
+    @Override
+    public boolean usesClaims(Values limit) {
+        KeyOn<By> by = limit.of(BY);
+        return by != null && by.on() == By.CLAIM;
     }
 
     @Override

@@ -19,7 +19,9 @@ final class RateLimitSpecTest {
             rate-limit: { rate: 1/fortnight }                      | 40 | such as 100/s
             rate-limit: { rate: 1/d, burst: 1000000 }              | 52 | burst too large
             rate-limit: { rate: 1/s, by: header }                  | 49 | one of the keys header
-            rate-limit: { burst: 5 }                               | 32 | missing key "rate"
+            rate-limit: { rate: 1/s, by: { claim: sub } }          | 32 | no token is verified
+            rate-limit: { rate: 1/s, scope: global }               | 52 | node, cluster
+            rate-limit: { burst: 5 }                                | 32 | missing key "rate"
             """)
     void reportsAMistakeOnceWithItsPosition(String keys, int column, String message) {
         GuardSpecsTest.assertMistake(keys, column, message);
