@@ -37,8 +37,8 @@ final class KeySet {
         return fingerprints.contains(fingerprint);
     }
 
-    boolean hasId(@Nullable String id) {
-        return id != null && keys.stream().anyMatch(key -> id.equals(key.id()));
+    boolean hasId(String id) {
+        return keys.stream().anyMatch(key -> id.equals(key.id()));
     }
 
     /** The keys that may have signed a token with this header. */

@@ -19,6 +19,9 @@ final class TokenBytes implements AutoCloseable {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final byte[] NONE = {};
 
+    /** What {@link #hashCode} covers. Verified tokens differ there, because they end with their signature. */
+    private static final int TAIL_BYTES = 32;
+
     /* Secret, so that a client can neither cause collisions nor time the comparison with another client's token. */
     private static final long FIRST_SEED = Seeds.next();
     private static final long SECOND_SEED = Seeds.next();
@@ -32,6 +35,16 @@ final class TokenBytes implements AutoCloseable {
         bytes = source;
         from = start;
         to = end;
+        hash = hash(source, Math.max(start, end - TAIL_BYTES), end);
+        return this;
+    }
+
+    /** For maps of unverified tokens, whose ends a client can make all the same. */
+    int wholeHash() {
+        return hash(bytes, from, to);
+    }
+
+    private static int hash(byte[] source, int start, int end) {
         long state = FIRST_SEED;
         int at = start;
         for (; at + 16 <= end; at += 16) {
@@ -40,8 +53,7 @@ final class TokenBytes implements AutoCloseable {
         for (; at < end; at++) {
             state = mix(source[at] ^ SECOND_SEED, state);
         }
-        hash = Long.hashCode(state);
-        return this;
+        return Long.hashCode(state);
     }
 
     private static long mix(long left, long right) {

@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,6 +29,10 @@ final class TokenChecks {
     static final int MAX_PENDING = 1024;
     static final int FEW_PENDING = 8;
 
+    /** A wrong signature is among them, because a provider may replace a key that has no id, or reuse an id. */
+    private static final Set<Result> CURED_BY_NEW_KEYS =
+            Set.of(TokenRefusal.NO_KEYS, TokenRefusal.UNKNOWN_KEY, TokenRefusal.SIGNATURE);
+
     /** What a check finds. */
     sealed interface Result permits Verified, TokenRefusal {}
 
@@ -38,7 +43,7 @@ final class TokenChecks {
      */
     record Verified(Claims claims, String key, long keepUntilMillis) implements Result {}
 
-    private record Job(TokenBytes token, WatchedKeys keys, TokenRules rules) {}
+    private record Job(TokenBytes token, int wholeHash, WatchedKeys keys, TokenRules rules) {}
 
     private final Executor threads;
     private final InstantSource clock;
@@ -75,7 +80,8 @@ final class TokenChecks {
      * @param client equal for the requests of one network address
      */
     synchronized CompletableFuture<Result> check(TokenBytes token, WatchedKeys keys, TokenRules rules, long client) {
-        CompletableFuture<Result> shared = pending.get(new Job(token, keys, rules));
+        int wholeHash = token.wholeHash();
+        CompletableFuture<Result> shared = pending.get(new Job(token, wholeHash, keys, rules));
         if (shared != null) {
             return shared;
         }
@@ -83,7 +89,7 @@ final class TokenChecks {
         if (pending.size() >= limit) {
             return CompletableFuture.completedFuture(TokenRefusal.OVERLOADED);
         }
-        Job job = new Job(token.copy(), keys, rules);
+        Job job = new Job(token.copy(), wholeHash, keys, rules);
         CompletableFuture<Result> result = new CompletableFuture<>();
         pending.put(job, result);
         pendingByClient.merge(client, 1, Integer::sum);
@@ -113,9 +119,9 @@ final class TokenChecks {
         try {
             KeySet keys = job.keys().current();
             result = verify(job, keys);
-            if (mayWaitForKeys && (result == TokenRefusal.UNKNOWN_KEY || result == TokenRefusal.NO_KEYS)) {
-                // A read may also have ended during the check.
+            if (mayWaitForKeys && CURED_BY_NEW_KEYS.contains(result)) {
                 newKeys = job.keys().demand();
+                // A read may also have ended during the check.
                 if (newKeys == null && !keys.equals(job.keys().current())) {
                     newKeys = CompletableFuture.completedFuture(null);
                 }
@@ -152,14 +158,14 @@ final class TokenChecks {
                 return verified;
             }
         }
+        if (!candidates.isEmpty()) {
+            return TokenRefusal.SIGNATURE;
+        }
         if (keys.isEmpty()) {
             return TokenRefusal.NO_KEYS;
         }
         String id = token.jws().getHeader().getKeyID();
-        if (id != null && !keys.hasId(id)) {
-            return TokenRefusal.UNKNOWN_KEY;
-        }
-        return candidates.isEmpty() ? TokenRefusal.ALGORITHM : TokenRefusal.SIGNATURE;
+        return id == null || keys.hasId(id) ? TokenRefusal.ALGORITHM : TokenRefusal.UNKNOWN_KEY;
     }
 
     long nowMillis() {

@@ -3,9 +3,11 @@ package io.millrace.proxy.feature.policy.auth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.millrace.proxy.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -208,6 +210,40 @@ final class TokenChecksTest {
         nanos.incrementAndGet();
         assertValid(third.token(VALID));
         assertThat(checks.cached(bytes(RSA.token(VALID)), keys)).isNull();
+    }
+
+    @Test
+    void aReplacedKeyWithoutAnIdIsAlsoReadAtOnce() throws IOException {
+        TestSigner next = TestSigner.of("ES256", "k");
+        watch(TestSigner.of("ES256", "k").pem());
+        write(next.pem());
+
+        assertValid(next.token(VALID));
+        assertThat(check(TestSigner.of("ES256", "k").token(VALID))).isEqualTo(TokenRefusal.SIGNATURE);
+    }
+
+    @Test
+    void aCachedTokenCostsNoAllocation() throws IOException {
+        watch(RSA.jwk());
+        String token = RSA.token(TestSigner.claims("'scope':'read','roles':['a']"));
+        assertValid(token);
+        TokenRules rules = new TokenRules(
+                "me", List.of("shop"), List.of(new TokenRules.Required("roles", List.of("a"))), List.of("read"), 0);
+        byte[] head = token.getBytes(ISO_8859_1);
+        TokenBytes probe = new TokenBytes();
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        int admitted = 0;
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < 100_000; i++) {
+            Claims claims =
+                    checks.cached(probe.pointAt(head, 0, head.length), keys).claims();
+            admitted += rules.refusal(claims, 0) == null ? 1 : 0;
+        }
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(admitted).isEqualTo(100_000);
+        assertThat(allocated / admitted).isZero();
     }
 
     @Test
