@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(CleanState.class)
 final class JwtAuthIT {
@@ -165,6 +167,33 @@ final class JwtAuthIT {
                     .as(claims)
                     .isEqualTo(403);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "rate-limit: { by: { claim: sub }, rate: 1/h }"})
+    void aRateLimitByClaimFollowsAuthentication(String ofListener) throws Exception {
+        provider.script(BackendScript.ok(TestSigner.jwks(FIRST, SECOND)));
+        node = TestNode.start("""
+          listeners:
+            - name: web
+              bind: 127.0.0.1:0
+              protocol: http
+              %s
+              routes:
+                - pool: app
+                  auth: { jwt: { issuer: me, audience: shop, keys: "%s" } }
+                  %s
+          pools: [ { name: app, endpoints: [ "%s" ] } ]
+          """.formatted(
+                        ofListener,
+                        url(),
+                        ofListener.isEmpty() ? "rate-limit: { by: { claim: sub }, rate: 1/h }" : "",
+                        app.address()));
+        String forgedAnn = TestSigner.of("RS256", "first").token(TestSigner.claims("'sub':'ann'"));
+        String nobody = FIRST.token(TestSigner.claims("'name':'x'"));
+
+        assertThat(Stream.of(forgedAnn, ANN, BOB, nobody, ANN, BOB, nobody).map(this::status))
+                .containsExactly(401, 200, 200, 200, 429, 429, 429);
     }
 
     @Test
