@@ -140,7 +140,7 @@ public final class Reading {
     }
 
     /** Notes that the value of a node is nobody's business. */
-    void hide(Node node) {
+    public void hide(Node node) {
         hidden.add(node);
     }
 

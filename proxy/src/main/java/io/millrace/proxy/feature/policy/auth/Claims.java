@@ -112,7 +112,8 @@ final class Claims {
                     : "";
         }
         if (value instanceof String string) {
-            return headerText(string);
+            // A lone surrogate would become a question mark.
+            return UTF_8.newEncoder().canEncode(string) ? headerText(string) : "";
         }
         return value instanceof Number || value instanceof Boolean ? value.toString() : "";
     }
@@ -123,7 +124,7 @@ final class Claims {
         StringBuilder out = new StringBuilder(bytes.length);
         for (int i = 0; i < bytes.length; i++) {
             int octet = bytes[i] & 0xff;
-            if (octet < ' ' || octet == 0x7f || (octet == ' ' && (i == 0 || i == bytes.length - 1))) {
+            if (octet < ' ' || octet == 0x7f || octet == '%' || (octet == ' ' && (i == 0 || i == bytes.length - 1))) {
                 out.append('%').append(HexFormat.of().withUpperCase().toHexDigits(bytes[i]));
             } else {
                 out.append((char) octet);

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.auth;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
 import org.jspecify.annotations.NullMarked;
 
 /** The node's side of {@code auth.jwt}: the keys, the token cache and their threads. */
@@ -11,6 +12,11 @@ public final class JwtFeature implements Feature {
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new JwtPart();
+        return new JwtPart(node.inheritance());
+    }
+
+    @Override
+    public StatusMember<JwtReport> statusMember() {
+        return new JwtStatusMember();
     }
 }

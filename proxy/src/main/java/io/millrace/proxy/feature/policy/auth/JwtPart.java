@@ -5,8 +5,13 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,12 +28,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what the routes with {@code auth.jwt} share, while there are any. Keys and cached tokens survive a reload.
+ * Runs what the routes with {@code auth.jwt} share, while there are any. Keys and cached tokens survive a reload, and keys an upgrade too.
  *
  * <p>Threading: the thread that applies a configuration; any thread counts and reads metrics.
  */
 @NullMarked
-final class JwtPart implements FeaturePart {
+final class JwtPart implements FeaturePart, UpgradePart {
+    private static final StateMessage<WatchedKeys.Download> DOWNLOAD =
+            new StateMessage<>("jwt-keys/1", WatchedKeys.Download.class);
     private static final long MAX_CACHE_BYTES = 64L << 20;
 
     private record KeysMetrics(String label) {}
@@ -37,9 +44,14 @@ final class JwtPart implements FeaturePart {
     private final Map<KeySource, WatchedKeys> watched = new ConcurrentHashMap<>();
 
     private final Map<TokenRefusal, LongAdder> refusals = new ConcurrentHashMap<>();
+    private final Inheritance inheritance;
     private Set<KeySource> active = Set.of();
     private @Nullable ExecutorService threads;
     private @Nullable TokenChecks checks;
+
+    JwtPart(Inheritance inheritance) {
+        this.inheritance = inheritance;
+    }
 
     @Override
     public Prepared<Void> prepare(Config next) {
@@ -58,11 +70,14 @@ final class JwtPart implements FeaturePart {
         for (KeySource source : sources) {
             if (!watched.containsKey(source)) {
                 WatchedKeys earlier = named(source.location().label())
-                        .min(Comparator.comparingDouble(WatchedKeys::ageSeconds))
+                        .min(Comparator.comparing((WatchedKeys other) ->
+                                        !other.source().location().equals(source.location()))
+                                .thenComparingDouble(WatchedKeys::ageSeconds))
                         .orElse(null);
                 watched.put(source, new WatchedKeys(source, earlier, NanoClock::now));
             }
         }
+        DOWNLOAD.take(inheritance, download -> watched.values().forEach(keys -> keys.inherit(download)));
         Runnable commit = () -> {
             keepOnly(sources);
             watched.values().forEach(WatchedKeys::refresh);
@@ -85,10 +100,30 @@ final class JwtPart implements FeaturePart {
         }
     }
 
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        for (WatchedKeys keys : watched.values()) {
+            WatchedKeys.Download download = keys.lastDownload();
+            if (download != null) {
+                successor.send(DOWNLOAD.of(download));
+            }
+        }
+    }
+
     /** There are several if routes read one file or URL with different settings. */
     private Stream<WatchedKeys> named(String label) {
         return watched.values().stream()
                 .filter(keys -> keys.source().location().label().equals(label));
+    }
+
+    /** Null without any keys to watch. Threading: any thread. */
+    @Nullable
+    JwtReport report() {
+        List<JwtReport.Keys> all = watched.values().stream()
+                .map(WatchedKeys::report)
+                .sorted(Comparator.comparing(JwtReport.Keys::location))
+                .toList();
+        return all.isEmpty() ? null : new JwtReport(all);
     }
 
     WatchedKeys keys(KeySource source) {

@@ -33,6 +33,10 @@ final class KeyLocationType implements ValueType<KeyLocation> {
         }
         Spot spot = Spot.of(node, path);
         if (text.contains("://")) {
+            if (text.contains("?")) {
+                // The query may hold a credential.
+                reading.hide(node);
+            }
             return url(text, spot, reading);
         }
         FileRef file = PATH.read(node, path, reading);

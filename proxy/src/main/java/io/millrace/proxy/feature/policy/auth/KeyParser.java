@@ -114,6 +114,10 @@ final class KeyParser {
         if (found.isEmpty()) {
             throw new IllegalArgumentException("no key (expected: a JWKS, or PUBLIC KEY or CERTIFICATE in PEM form)");
         }
+        if (found.size() > KeySet.MAX_CANDIDATES) {
+            throw new IllegalArgumentException(found.size() + " keys in PEM form (expected: at most "
+                    + KeySet.MAX_CANDIDATES + ", or a JWKS with key ids)");
+        }
         List<SigningKey> keys = new ArrayList<>();
         found.forEach(key -> add(jwkOrNull(key), keys));
         return new KeySet(keys);

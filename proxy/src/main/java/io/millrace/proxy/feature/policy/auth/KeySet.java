@@ -15,7 +15,7 @@ final class KeySet {
             + " P-256, P-384, P-521 or Ed25519; in a file, also oct with 256 bits or more)";
 
     /** Bounds the work for a token that names no key. */
-    private static final int MAX_CANDIDATES = 8;
+    static final int MAX_CANDIDATES = 8;
 
     private final List<SigningKey> keys;
     private final Set<String> fingerprints = new HashSet<>();

@@ -5,9 +5,12 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Verifies tokens off the workers, and caches the valid ones until they expire. Requests with the same token share one
  * check.
  *
- * <p>Limits: once half of {@link #MAX_PENDING} checks wait, only clients with few of their own may add one, so a flood
- * from one address does not lock out the others. Threading: any thread.
+ * <p>Limits: once half of {@link #MAX_PENDING} checks wait, only clients with few of their own may add one, and those
+ * go first. So a flood from one address neither locks out nor delays the others. Threading: any thread.
  */
 @NullMarked
 final class TokenChecks {
@@ -45,6 +48,9 @@ final class TokenChecks {
 
     private record Job(TokenBytes token, int wholeHash, WatchedKeys keys, TokenRules rules) {}
 
+    /** @param rank how many checks its client had waiting, with this one */
+    private record Turn(int rank, long sequence, Runnable check) {}
+
     private final Executor threads;
     private final InstantSource clock;
     private final Cache<TokenBytes, Verified> valid;
@@ -53,6 +59,9 @@ final class TokenChecks {
     // Guarded by this.
     private final Map<Job, CompletableFuture<Result>> pending = new HashMap<>();
     private final Map<Long, Integer> pendingByClient = new HashMap<>();
+    private final Queue<Turn> turns =
+            new PriorityQueue<>(Comparator.comparingInt(Turn::rank).thenComparingLong(Turn::sequence));
+    private long sequence;
 
     TokenChecks(Executor threads, InstantSource clock, long cacheBytes) {
         this.threads = threads;
@@ -92,8 +101,7 @@ final class TokenChecks {
         Job job = new Job(token.copy(), wholeHash, keys, rules);
         CompletableFuture<Result> result = new CompletableFuture<>();
         pending.put(job, result);
-        pendingByClient.merge(client, 1, Integer::sum);
-        submit(job, true, found -> {
+        submit(job, pendingByClient.merge(client, 1, Integer::sum), true, found -> {
             release(job, client);
             result.complete(found);
         });
@@ -105,15 +113,22 @@ final class TokenChecks {
         pendingByClient.computeIfPresent(client, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    private void submit(Job job, boolean mayWaitForKeys, Consumer<Result> done) {
+    private synchronized Turn nextTurn() {
+        return turns.remove();
+    }
+
+    private synchronized void submit(Job job, int rank, boolean mayWaitForKeys, Consumer<Result> done) {
+        Turn turn = new Turn(rank, sequence++, () -> run(job, rank, mayWaitForKeys, done));
+        turns.add(turn);
         try {
-            threads.execute(() -> run(job, mayWaitForKeys, done));
+            threads.execute(() -> nextTurn().check().run());
         } catch (RejectedExecutionException stopped) {
+            turns.remove(turn);
             done.accept(TokenRefusal.OVERLOADED);
         }
     }
 
-    private void run(Job job, boolean mayWaitForKeys, Consumer<Result> done) {
+    private void run(Job job, int rank, boolean mayWaitForKeys, Consumer<Result> done) {
         Result result = TokenRefusal.MALFORMED;
         CompletableFuture<Void> newKeys = null;
         try {
@@ -130,7 +145,7 @@ final class TokenChecks {
             if (newKeys == null) {
                 done.accept(result);
             } else {
-                var unused = newKeys.thenRun(() -> submit(job, false, done));
+                var unused = newKeys.thenRun(() -> submit(job, rank, false, done));
             }
         }
     }

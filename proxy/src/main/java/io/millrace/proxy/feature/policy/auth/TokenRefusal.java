@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 enum TokenRefusal implements TokenChecks.Result {
     MISSING(401, "authentication required"),
-    MALFORMED(401, "not a signed JWT"),
+    MALFORMED(401, "not one signed JWT of at most 16 KiB"),
     ISSUER(401, "wrong issuer"),
     AUDIENCE(401, "wrong audience"),
     EXPIRED(401, "the token has expired or has no exp"),

@@ -38,7 +38,12 @@ final class WatchedKeys implements AutoCloseable {
     private final ScheduledThreadPoolExecutor reader;
 
     private volatile KeySet keys;
+
+    /** The JWKS that {@link #keys} came from; null for a file, and before the first download. */
+    private volatile @Nullable String jwks;
+
     private volatile long confirmedNanos;
+    private volatile @Nullable String failure;
 
     // Guarded by this.
     private @Nullable CompletableFuture<Void> running;
@@ -60,6 +65,7 @@ final class WatchedKeys implements AutoCloseable {
         failures = earlier == null ? new LongAdder() : earlier.failures;
         if (earlier != null && earlier.source.location().equals(source.location())) {
             keys = earlier.keys;
+            jwks = earlier.jwks;
             confirmedNanos = earlier.confirmedNanos;
         } else {
             keys = source.location() instanceof KeyLocation.File file ? file.keys() : KeySet.EMPTY;
@@ -81,12 +87,37 @@ final class WatchedKeys implements AutoCloseable {
         return keys;
     }
 
+    JwtReport.Keys report() {
+        return new JwtReport.Keys(source.location().label(), keys.size(), (long) ageSeconds(), failure);
+    }
+
     LongAdder failures() {
         return failures;
     }
 
     double ageSeconds() {
         return (clock.getAsLong() - confirmedNanos) / 1e9;
+    }
+
+    /** The last download from a URL, as an upgrade passes it on. */
+    record Download(String url, String jwks, double ageSeconds) {}
+
+    @Nullable
+    Download lastDownload() {
+        String text = jwks;
+        return text != null && source.location() instanceof KeyLocation.Url url
+                ? new Download(url.uri().toString(), text, ageSeconds())
+                : null;
+    }
+
+    /** Starts with the predecessor's download if it is from this URL. Call it before the first {@link #refresh}. */
+    void inherit(Download download) {
+        if (source.location() instanceof KeyLocation.Url url
+                && url.uri().toString().equals(download.url())) {
+            keys = KeyParser.published(download.jwks());
+            jwks = download.jwks();
+            confirmedNanos = clock.getAsLong() - (long) (download.ageSeconds() * 1e9);
+        }
     }
 
     /** Reads the keys now, unless a read is under way, and from then on periodically. */
@@ -119,8 +150,8 @@ final class WatchedKeys implements AutoCloseable {
                             : download(((KeyLocation.Url) source.location()).uri()));
             delayNanos = source.refresh().toNanos();
             retryNanos = FIRST_RETRY_NANOS;
-        } catch (IOException | IllegalArgumentException failure) {
-            fail(String.valueOf(failure.getMessage()));
+        } catch (IOException | IllegalArgumentException failed) {
+            fail(String.valueOf(failed.getMessage()));
         } catch (RuntimeException unexpected) {
             fail(unexpected.getClass().getName());
         } catch (InterruptedException closed) {
@@ -132,7 +163,10 @@ final class WatchedKeys implements AutoCloseable {
 
     private KeySet download(URI url) throws IOException, InterruptedException {
         try {
-            return KeyParser.published(JwksDownload.get(url, source.trusted(), TIMEOUT));
+            String text = JwksDownload.get(url, source.trusted(), TIMEOUT);
+            KeySet read = KeyParser.published(text);
+            jwks = text;
+            return read;
         } finally {
             // Java 17 cannot close an HTTP client. This ends its thread, which closes its connection.
             group.interrupt();
@@ -145,6 +179,10 @@ final class WatchedKeys implements AutoCloseable {
         boolean changed = !read.equals(keys);
         keys = read;
         if (read.isEmpty()) {
+            if (changed) {
+                // An earlier warning has said that the keys stay in use.
+                warnedNanos = clock.getAsLong() - LOG_INTERVAL_NANOS;
+            }
             throw new IOException(KeySet.NO_USABLE_KEY);
         }
         confirmedNanos = clock.getAsLong();
@@ -152,6 +190,7 @@ final class WatchedKeys implements AutoCloseable {
             LOG.info("jwt keys {}: {} in use", source.location().label(), read.size());
         }
         warned = false;
+        failure = null;
     }
 
     private void fail(String reason) {
@@ -159,15 +198,17 @@ final class WatchedKeys implements AutoCloseable {
             return;
         }
         failures.increment();
+        failure = Refused.printable(reason);
         if (clock.getAsLong() - warnedNanos >= LOG_INTERVAL_NANOS) {
             warnedNanos = clock.getAsLong();
             warned = true;
-            LOG.warn(
-                    "jwt keys {}: {}; {}",
-                    source.location().label(),
-                    Refused.printable(reason),
-                    keys.isEmpty() ? "requests with a token get 503" : "the last keys stay in use");
+            LOG.warn("jwt keys {}: {}; {}", source.location().label(), failure, consequence(keys.size()));
         }
+    }
+
+    /** What a failed read means for clients. */
+    static String consequence(int keys) {
+        return keys == 0 ? "requests with a token get 503" : "the last keys stay in use";
     }
 
     private void finish(long delayNanos) {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.node.UpgradedNode;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -189,7 +191,7 @@ final class JwtAuthIT {
                         url(),
                         ofListener.isEmpty() ? "rate-limit: { by: { claim: sub }, rate: 1/h }" : "",
                         app.address()));
-        String forgedAnn = TestSigner.of("RS256", "first").token(TestSigner.claims("'sub':'ann'"));
+        String forgedAnn = TestSigner.of("ES256", "second").token(TestSigner.claims("'sub':'ann'"));
         String nobody = FIRST.token(TestSigner.claims("'name':'x'"));
 
         assertThat(Stream.of(forgedAnn, ANN, BOB, nobody, ANN, BOB, nobody).map(this::status))
@@ -197,17 +199,47 @@ final class JwtAuthIT {
     }
 
     @Test
+    @ExpectedLog("jwt keys .*: status 503; the last keys stay in use")
+    void theKeysSurviveUpgradesDuringAnOutage() throws Exception {
+        try (UpgradedNode upgraded =
+                new UpgradedNode(directory, "node: { workers: 1 }\n" + config("keys: \"" + url() + "\""))) {
+            for (int process = 0; process < 3; process++) {
+                if (process > 0) {
+                    provider.script(BackendScript.once("HTTP/1.1 503 Down\r\nContent-Length: 0\r\n\r\n"));
+                    upgraded.upgrade();
+                }
+                try (RawClient client =
+                        RawClient.connect(upgraded.node().addresses("web").get(0))) {
+                    assertThat(client.exchange("GET / HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer " + ANN + "\r\n\r\n")
+                                    .text())
+                            .isEqualTo("[ann]");
+                }
+            }
+        }
+    }
+
+    @Test
     void claimsStayTextInAHeaderAndAClientCannotSupplyOne() throws Exception {
         start("");
         Map<String, String> expected = Map.of(
-                "'a\\r\\nX-Admin: 1\\u0000'", "a%0D%0AX-Admin: 1%00",
-                "' root '", "%20root%20",
-                "['a,b',7,true,{'c':1},null]", "a%2Cb,7,true",
-                "1.50", "1.5",
-                "9007199254740993", "9007199254740993",
-                "123456789012345678901", "",
-                "{'a':1}", "",
-                "null", "");
+                "'a\\r\\nX-Admin: 1\\u0000'",
+                "a%0D%0AX-Admin: 1%00",
+                "' root '",
+                "%20root%20",
+                "'%20root%20'",
+                "%2520root%2520",
+                "['a,b',7,true,{'c':1},null]",
+                "a%2Cb,7,true",
+                "1.50",
+                "1.5",
+                "9007199254740993",
+                "9007199254740993",
+                "123456789012345678901",
+                "",
+                "{'a':1}",
+                "",
+                "null",
+                "");
         expected.forEach((json, text) -> assertThat(get("/", FIRST.token(TestSigner.claims("'sub':" + json)))
                         .body())
                 .as(json)
@@ -298,6 +330,7 @@ final class JwtAuthIT {
         assertThat(CapturedLog.attached().lines())
                 .filteredOn(line -> line.message().contains("not a JWKS"))
                 .hasSize(1);
+        assertThat(problems()).singleElement().asString().startsWith("WARNING jwt keys");
 
         provider.refuse();
         node.reload(config("keys: \"" + url() + "\", refresh: 150ms"));
@@ -318,9 +351,29 @@ final class JwtAuthIT {
         start("");
         assertThat(status(ANN)).isEqualTo(503);
         assertThat(get("/open", ANN).status()).isEqualTo(200);
+        assertThat(problems())
+                .containsExactly("CRITICAL jwt keys " + url() + ": status 500; requests with a token get 503");
 
         provider.script(BackendScript.ok(TestSigner.jwks(FIRST)));
         Await.until(Duration.ofSeconds(30), () -> "the keys", () -> status(ANN) == 200);
+        Await.until("no problem", () -> problems().isEmpty());
+    }
+
+    private List<String> problems() {
+        JwtStatusMember member = new JwtStatusMember();
+        return member.problems(member.read(node.node().context())).stream()
+                .map(problem -> problem.severity() + " " + problem.text())
+                .toList();
+    }
+
+    @Test
+    void theQueryOfAKeyUrlIsNotShown() {
+        assertThat(((ConfigReader.Valid) ConfigReader.read("t.yaml", config("keys: \"" + url() + "?key=hunter2\"")))
+                        .text()
+                        .withoutSecrets()
+                        .toString())
+                .contains("audience")
+                .doesNotContain("hunter2");
     }
 
     @Test

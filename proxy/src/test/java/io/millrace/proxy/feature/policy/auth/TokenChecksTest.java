@@ -283,8 +283,9 @@ final class TokenChecksTest {
         assertThat(queued).hasSize(TokenChecks.MAX_PENDING);
         assertThat(checks.check(bytes("c"), keys, RULES, 4)).isCompletedWithValue(TokenRefusal.OVERLOADED);
 
-        queued.forEach(Runnable::run);
-        assertThat(other.join()).isInstanceOf(TokenChecks.Verified.class);
+        queued.subList(0, 2).forEach(Runnable::run);
+        assertThat(other.getNow(null)).as("it overtakes the flood").isInstanceOf(TokenChecks.Verified.class);
+        queued.subList(2, queued.size()).forEach(Runnable::run);
         assertThat(checks.check(bytes("c"), keys, RULES, 1)).isNotDone();
     }
 }
