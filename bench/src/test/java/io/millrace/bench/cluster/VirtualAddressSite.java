@@ -60,7 +60,7 @@ final class VirtualAddressSite extends LabSite {
         this(address, databaseCount, ha, host -> "");
     }
 
-    /** @param listener one more item of a node's {@code listeners} */
+    /** @param listener one more listener for each node, as YAML */
     VirtualAddressSite(String address, int databaseCount, IntFunction<String> ha, IntFunction<String> listener)
             throws IOException {
         super(LEADERS, NODES);

@@ -97,7 +97,7 @@ public final class PolicySpec {
     }
 
     /** The pools that serve the clients of a listener or route. */
-    static Stream<Located<String>> actionPools(Values owner) {
+    public static Stream<Located<String>> actionPools(Values owner) {
         return Stream.concat(Stream.ofNullable(owner.located(RouteSpec.POOL)), pools(ACTIONS, owner));
     }
 

@@ -178,6 +178,17 @@ final class RateLimitSimulationTest {
     }
 
     @Test
+    void keysThatOneReportHasNoRoomForFollowWithoutAnotherRequest() {
+        start(2, "rate: 1/h");
+
+        assertThat(IntStream.range(0, 10_000).allMatch(nodes.get(0)::admits)).isTrue();
+        site.pass(1_500);
+
+        assertThat(IntStream.range(0, 10_000).filter(nodes.get(1)::admits).count())
+                .isZero();
+    }
+
+    @Test
     void eachSideOfAPartitionAdmitsTheRateUntilItHeals() {
         start(3, "rate: 100/s");
         offer(5, 1_000, Spread.EVEN);

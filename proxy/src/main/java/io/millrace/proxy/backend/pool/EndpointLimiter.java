@@ -236,7 +236,7 @@ public final class EndpointLimiter {
     /* A client that returns to the queue after a failed attempt keeps its sequence number, and so its place. */
     private void enqueue(EndpointSlot slot, @Nullable Endpoint pinnedTo) {
         EndpointLimits limits = current().config().connections().limits();
-        if (limits == null || waiting >= limits.queue()) {
+        if (limits == null || !slot.mayWait() || waiting >= limits.queue()) {
             slot.rejected = true;
             return;
         }

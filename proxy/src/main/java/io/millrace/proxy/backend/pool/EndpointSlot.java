@@ -129,6 +129,10 @@ public final class EndpointSlot extends Deadline {
         return waiting || rejected;
     }
 
+    boolean mayWait() {
+        return waiter != null;
+    }
+
     public boolean waiting() {
         return waiting;
     }

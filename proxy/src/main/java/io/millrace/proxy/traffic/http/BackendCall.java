@@ -60,6 +60,7 @@ final class BackendCall {
     private @Nullable UpstreamStream upstream;
     private boolean upgradeRequested;
     private boolean retriesConnects = true;
+    private boolean queues = true;
 
     BackendCall(
             HttpWorker http,
@@ -112,7 +113,7 @@ final class BackendCall {
         long key = readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
         Mirror mirror = request.plan().forwarding().mirror();
-        if (mirror != null && !upgradeRequested && mirror.admit(request)) {
+        if (mirror != null && !upgradeRequested && mirror.admit(request, chosen)) {
             sender.copy = MirroredRequest.start(http, mirror, request, exchange, !downstream.requestComplete());
         }
         chosen.load(worker).exchangeBegun();
@@ -143,6 +144,15 @@ final class BackendCall {
 
     void skipConnectRetry() {
         retriesConnects = false;
+    }
+
+    /** Fails at once where a request would take a place in its pool's queue. */
+    void skipQueue() {
+        queues = false;
+    }
+
+    boolean queues() {
+        return queues;
     }
 
     /** Whether the request may wait for an endpoint that is restarting. */

@@ -28,11 +28,6 @@ abstract class InternalStream implements DownstreamStream {
     public void resumeRequest() {}
 
     @Override
-    public boolean writable() {
-        return true;
-    }
-
-    @Override
     public void answerInterim(ResponseHead head) {}
 
     @Override

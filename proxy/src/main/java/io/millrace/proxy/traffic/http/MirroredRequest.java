@@ -6,6 +6,7 @@ import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.MemoryHolder;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.Mirror;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RoutePlan;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The copy of a request that goes to the pool of a {@link Mirror}. It takes the client's place in an {@link Exchange} of
  * its own, and drops the response.
  *
- * <p>The original never waits for it. Body data that the pool does not take at once is queued, and the copy is dropped
+ * <p>The original never waits for it. Body data that the pool does not take at once is queued, and the copy is aborted
  * when the mirror has no room for that. It is also the first to go when the node is short of memory.
  *
  * <p>Threading: the worker of the client's connection.
@@ -32,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class MirroredRequest extends InternalStream implements MemoryHolder {
     private static final HttpCounters UNREPORTED = new HttpCounters();
-    private static final RoutePlan PLAN = new RoutePlan("mirror", new Tally(), List.of(), null, List.of());
+    private static final Tally NO_ROUTE = new Tally();
+
+    /** Only the status is used. A body is read to keep the connection, unless that would take much of the worker's time. */
+    private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
 
     /** What an array in the queue costs besides its content. */
     private static final int PIECE_OVERHEAD_BYTES = 32;
@@ -60,6 +64,7 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
     private Body body;
     private byte @Nullable [] trailers;
     private long queuedBytes;
+    private long responseBytes;
     private int status;
 
     /** 0 until the original has ended, and if its client left before there was a status. */
@@ -82,7 +87,11 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
         http.worker().memory().add(copy);
         http.worker().memory().noteGrowth(head.heldBytes());
         copy.exchange.backend().skipConnectRetry();
-        copy.exchange.beginFetch(PLAN, mirror.pool(), head, head, original);
+        copy.exchange.backend().skipQueue();
+        Forwarding timeouts = new Forwarding(
+                List.of(), null, request.plan().forwarding().timeouts().uncounted(), null, null, null, null);
+        RoutePlan plan = new RoutePlan("mirror", NO_ROUTE, List.of(), 0, null, timeouts, List.of());
+        copy.exchange.beginFetch(plan, mirror.pool(), head, head, original);
         return copy;
     }
 
@@ -132,7 +141,7 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
             compareStatuses();
         } else if (wantsBody()) {
             cancel();
-        } else {
+        } else if (writable()) {
             worker.setDeadline(timeout, mirror.timeoutNanos());
         }
     }
@@ -172,6 +181,16 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
     @Override
     public void answerData(ByteBuf source, int bytes) {
         source.skipBytes(bytes);
+        responseBytes += bytes;
+        if (!writable()) {
+            // Not within this call, which comes from the connection that would be closed.
+            worker.setDeadline(timeout, 0);
+        }
+    }
+
+    @Override
+    public boolean writable() {
+        return responseBytes <= MAX_RESPONSE_BYTES;
     }
 
     @Override
@@ -186,7 +205,7 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
 
     private void cancel() {
         exchange.abandon(Failure.CLIENT_GONE);
-        finish(Mirror.Result.DROPPED);
+        finish(Mirror.Result.ABORTED);
     }
 
     private void finish(Mirror.Result withoutResponse) {

@@ -326,7 +326,7 @@ final class Search implements EndpointSlot.Waiter {
 
     private EndpointSlot slot() {
         if (slot == null) {
-            slot = new EndpointSlot(worker, pool, this);
+            slot = new EndpointSlot(worker, pool, exchange.queues() ? this : null);
         }
         return slot;
     }

@@ -79,6 +79,11 @@ final class Subrequest extends InternalStream {
     }
 
     @Override
+    public boolean writable() {
+        return true;
+    }
+
+    @Override
     public void answerHead(ResponseHead head, BodyFraming received) {
         status = head.status();
         headBytes = head.length();

@@ -17,11 +17,11 @@ public interface Mirror {
         /** The pool gave no response. */
         FAILED,
         /** It was given up for want of room, or because the body of the original did not arrive whole. */
-        DROPPED
+        ABORTED
     }
 
-    /** Whether to copy a request that goes to its own pool now. */
-    boolean admit(Request request);
+    /** Whether to copy a request that goes to the pool {@code chosen} now. */
+    boolean admit(Request request, Pool chosen);
 
     Pool pool();
 

@@ -35,6 +35,19 @@ public final class RouteTimeouts {
         this.expired = expired;
     }
 
+    private RouteTimeouts(RouteTimeouts other) {
+        requestNanos = other.requestNanos;
+        responseHeadNanos = other.responseHeadNanos;
+        streamIdleNanos = other.streamIdleNanos;
+        tunnelIdleNanos = other.tunnelIdleNanos;
+        expired = null;
+    }
+
+    /** The same timeouts for a request that no client waits for, and whose expiry the route does not count. */
+    public RouteTimeouts uncounted() {
+        return expired == null ? this : new RouteTimeouts(this);
+    }
+
     private static long nanos(@Nullable Duration timeout) {
         return timeout == null ? INHERIT : (timeout.isZero() ? PoolTimeouts.NEVER : timeout).toNanos();
     }

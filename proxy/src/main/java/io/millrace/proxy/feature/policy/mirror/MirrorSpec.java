@@ -12,6 +12,7 @@ import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,7 +31,7 @@ public final class MirrorSpec extends PolicyType<Values, MirrorConfig> {
             "max-buffer",
             Scalars.size("1KiB", "1GiB"),
             "16MiB",
-            "Body data of all those copies that the pool has not taken yet. A copy that exceeds it is dropped");
+            "Body data of all those copies that the pool has not taken yet. A copy that exceeds it is aborted");
     private static final Key<Duration> TIMEOUT = Key.withDefault(
             "timeout", Scalars.duration("10ms", "1h"), "10s", "How long a copy may go on after the original has ended");
     private static final Key<Values> KEY = Key.optional(
@@ -60,12 +61,23 @@ public final class MirrorSpec extends PolicyType<Values, MirrorConfig> {
 
     @Override
     public void checkOwner(Values owner, Reading reading) {
-        PolicySpec.ACTIONS.stream()
-                .filter(action -> owner.of(KEY) != null && owner.says(action.key()) && !action.usesPath())
-                .forEach(action -> reading.refuse(
-                        owner.located(KEY).spot(),
-                        "mirror has no effect on " + action.key().name()
-                                + " (expected: an action that forwards to a pool)"));
+        Values mirror = owner.of(KEY);
+        List<Key<?>> actions = PolicySpec.actionKeys().stream()
+                .filter(action -> owner.of(action) != null)
+                .toList();
+        if (mirror == null || actions.size() != 1) {
+            return;
+        }
+        List<String> served = PolicySpec.actionPools(owner).map(Located::value).toList();
+        if (served.isEmpty()) {
+            reading.refuse(
+                    owner.located(KEY).spot(),
+                    "mirror has no effect on " + actions.get(0).name()
+                            + " (expected: an action that forwards to a pool)");
+        } else if (served.equals(Collections.singletonList(mirror.of(POOL))) && mirror.says(POOL)) {
+            reading.refuse(
+                    mirror.located(POOL).spot(), "this pool serves the requests already (expected: another pool)");
+        }
     }
 
     @Override

@@ -25,6 +25,7 @@ final class RouteMirror implements Mirror {
     private final Usage usage;
     private final PolicyCounter sent;
     private final PolicyCounter dropped;
+    private final PolicyCounter aborted;
     private final PolicyCounter failed;
     private final PolicyCounter same;
 
@@ -38,6 +39,7 @@ final class RouteMirror implements Mirror {
         usage = scope.keep(context.owner(), Usage.class, () -> new Usage(new AtomicInteger(), new AtomicLong()));
         sent = scope.counter(POLICY, "sent");
         dropped = scope.counter(POLICY, "dropped");
+        aborted = scope.counter(POLICY, "aborted");
         failed = scope.counter(POLICY, "failed");
         same = scope.counter(POLICY, "same");
         for (int from = 0; from < CLASSES; from++) {
@@ -49,8 +51,9 @@ final class RouteMirror implements Mirror {
     }
 
     @Override
-    public boolean admit(Request request) {
-        if (request.worker().random().nextDouble() >= config.share()) {
+    public boolean admit(Request request, Pool chosen) {
+        // A listener's mirror, or a split, can name the request's own pool, which must not run it twice.
+        if (chosen.name().equals(pool.name()) || request.worker().random().nextDouble() >= config.share()) {
             return false;
         }
         boolean room = usage.requests().incrementAndGet() <= config.maxRequests();
@@ -89,7 +92,7 @@ final class RouteMirror implements Mirror {
     public void onEnd(Result result) {
         usage.requests().decrementAndGet();
         if (result != Result.RESPONDED) {
-            (result == Result.FAILED ? failed : dropped).increment();
+            (result == Result.FAILED ? failed : aborted).increment();
         }
     }
 

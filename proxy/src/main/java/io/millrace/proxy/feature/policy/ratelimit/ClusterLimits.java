@@ -40,6 +40,7 @@ final class ClusterLimits implements FeaturePart {
     private @Nullable DemandExchange exchange;
     private @Nullable Future<?> rounds;
     private long lastRoundNanos;
+    private boolean loggedAlone;
     private volatile Map<Long, SharedBuckets> active = Map.of();
 
     /** Those that plans are compiled with: the active ones, except during a reload. */
@@ -101,6 +102,10 @@ final class ClusterLimits implements FeaturePart {
         if (exchange == null) {
             HashSecret ofCluster = secret.get();
             exchange = ofCluster == null ? null : new DemandExchange(reports, ofCluster);
+            if (ofCluster == null && !loggedAlone) {
+                loggedAlone = true;
+                LOG.info("this node has no cluster, so it counts rate limits with scope: cluster alone");
+            }
         }
         return exchange;
     }

@@ -7,11 +7,12 @@ import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.sessionsync.key.KeyedHash;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Exchanges the demand for the keys of cluster limits with the other nodes, in rounds of 100 ms.
  *
- * <p>A round reports at most {@value #MAX_REPORTED_KEYS} keys, the most urgent first. The others keep their counts for
- * a later round. A report replaces the previous one, so it repeats the most urgent keys of earlier rounds for a peer
+ * <p>A round reports at most {@value #MAX_REPORTED_KEYS} keys, the most urgent first. Up to {@value #MAX_QUEUED_KEYS} others
+ * wait for a later round, and the rest for their next request. A report replaces the previous one, so it repeats the most urgent keys of earlier rounds for a peer
  * that has missed them. That makes at most 37 kB.
  *
  * <p>Threading: workers call {@link #keyedHash} and {@link #onUsed}. One thread runs the rounds.
@@ -47,6 +48,7 @@ final class DemandExchange {
     private final Map<String, Long> lastRounds = new HashMap<>();
 
     private List<Round> earlier = List.of();
+    private List<SharedBucket> waiting = List.of();
 
     /** It starts at random, so that peers can tell the rounds of a restarted node from those that they know. */
     private long nextRoundId = Seeds.next();
@@ -89,15 +91,19 @@ final class DemandExchange {
     }
 
     private List<KeyDemand> endRound(long nowNanos) {
-        List<SharedBucket> buckets = new ArrayList<>();
+        Set<SharedBucket> buckets = new LinkedHashSet<>(waiting);
         used.drainTo(buckets);
         for (SharedBucket bucket : buckets) {
             // First, so that a request after the counts were taken queues the bucket again.
             bucket.queued.set(false);
             bucket.endRound(nowNanos);
         }
-        return buckets.stream()
+        List<SharedBucket> sorted = buckets.stream()
+                .filter(bucket -> bucket.urgency() > 0)
                 .sorted(Comparator.comparingDouble(SharedBucket::urgency).reversed())
+                .toList();
+        waiting = sorted.stream().skip(MAX_REPORTED_KEYS).limit(MAX_QUEUED_KEYS).toList();
+        return sorted.stream()
                 .limit(MAX_REPORTED_KEYS)
                 .map(SharedBucket::takeReport)
                 .toList();
@@ -118,6 +124,7 @@ final class DemandExchange {
     /** The node has no cluster limit any more. Its last rounds must not be charged by a node that joins later. */
     void withdraw() {
         used.clear();
+        waiting = List.of();
         earlier = List.of();
         reports.publish(TOPIC, DemandReport.EMPTY.encode());
     }

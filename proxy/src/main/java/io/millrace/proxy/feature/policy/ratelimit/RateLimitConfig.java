@@ -52,6 +52,6 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
         return "rate-limit: " + requests + " requests in "
                 + (period.toMillis() % 1000 == 0 ? period.toSeconds() + "s" : period.toMillis() + "ms") + ", burst "
                 + burst + ", by " + by.name().toLowerCase(Locale.ROOT) + (name == null ? "" : " " + name)
-                + (scope == Scope.CLUSTER ? ", for the whole cluster" : "");
+                + (scope == Scope.CLUSTER ? ", scope cluster" : "");
     }
 }

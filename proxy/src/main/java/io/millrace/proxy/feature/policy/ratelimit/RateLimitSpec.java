@@ -74,7 +74,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
             "rate-limit",
             new Section(List.of(BY, RATE, BURST, SCOPE, MAX_KEYS)),
             "none",
-            "Respond 429 to requests above a rate.  On a route, off skips the listener's" + " (http only)");
+            "Respond 429 to requests above a rate. On a route, off skips the listener's" + " (http only)");
 
     public RateLimitSpec() {
         super(KEY, Phase.GUARD, Merge.ADD);

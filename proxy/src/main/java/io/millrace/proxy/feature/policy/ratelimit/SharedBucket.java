@@ -45,7 +45,7 @@ final class SharedBucket {
 
     private double peerDemand;
     private boolean peerRejects;
-    private long lastRoundNanos;
+    private long pausedSinceNanos;
     private int unreported;
     private int lastRejected;
 
@@ -85,20 +85,20 @@ final class SharedBucket {
         peerRejects |= demand.rejected() > 0;
     }
 
-    /** Takes this node's counts of a round in which the key had requests, and sets the next quota. */
+    /** Takes this node's counts of a round, and sets the next quota. */
     void endRound(long nowNanos) {
         int taken = admitted.getAndSet(0);
         lastRejected = rejected.getAndSet(0);
+        double demand = (double) taken + lastRejected;
         // What no report had room for is forgotten as the bucket refills in the key's pauses.
-        long refilled = Math.max(0, nowNanos - lastRoundNanos - ROUND_NANOS) / limit.intervalNanos;
+        long refilled = Math.max(0, nowNanos - pausedSinceNanos) / limit.intervalNanos;
         unreported = (int) Math.min(Integer.MAX_VALUE, Math.max(0, unreported - refilled) + taken);
-        lastRoundNanos = nowNanos;
+        pausedSinceNanos = demand > 0 ? nowNanos + ROUND_NANOS : pausedSinceNanos + refilled * limit.intervalNanos;
 
-        if (peerRoundNanos != nowNanos || !peerRejects) {
+        if (demand == 0 || peerRoundNanos != nowNanos || !peerRejects) {
             quotaUntilNanos = nowNanos;
             return;
         }
-        double demand = (double) taken + lastRejected;
         double share = demand / (demand + peerDemand);
         double earned = share * (1 + SLACK * (1 - share)) * ROUND_NANOS / limit.intervalNanos;
         double most = Math.max(1, SAVED_ROUNDS * earned);

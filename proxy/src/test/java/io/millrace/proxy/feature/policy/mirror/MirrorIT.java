@@ -67,6 +67,8 @@ final class MirrorIT {
                       - { match: { path: /denied }, pool: app, access: { deny: [ 127.0.0.0/8 ] } }
                       - { match: { path: /cached }, pool: app, cache: on }
                       - { match: { path: /v1/ }, pool: app, rewrite: { prefix: / }, request-headers: { add: { X-Edit: once } } }
+                      - { match: { path: /next }, pool: next }
+                      - { match: { path: /slow }, pool: app, timeouts: { response-head: 2s } }
                       - pool: app
                 pools:
                   - { name: app, health-check: off, endpoints: [ "%s" ] }
@@ -131,14 +133,14 @@ final class MirrorIT {
     void comparesTheStatusesAndCopiesOnlyWhatReachesThePool() throws Exception {
         start("");
 
-        for (String path : List.of("/broken", "/private", "/denied", "/cached", "/cached")) {
+        for (String path : List.of("/next", "/broken", "/private", "/denied", "/cached", "/cached")) {
             assertThat(EachVersion.HTTP_1.get(node, path).status()).isEqualTo(path.equals("/denied") ? 403 : 200);
         }
 
         awaitCount("2xx_to_5xx", 1);
         awaitCount("same", 1);
         assertThat(count("sent")).isEqualTo(2);
-        assertThat(copies).extracting(WireRequest::target).containsExactlyInAnyOrder("/broken", "/cached");
+        assertThat(copies).extracting(WireRequest::target).containsExactlyInAnyOrder("/next", "/broken", "/cached");
     }
 
     @Test
@@ -184,7 +186,7 @@ final class MirrorIT {
     }
 
     @Test
-    void aCopyAboveTheBufferIsDroppedAndFreesIt() throws Exception {
+    void aCopyAboveTheBufferIsAbortedAndFreesIt() throws Exception {
         CountDownLatch clientDone = new CountDownLatch(1);
         next.script(connection -> Await.passed(clientDone));
         start("max-buffer: 256KiB, max-requests: 1");
@@ -192,7 +194,7 @@ final class MirrorIT {
         upload(random(24 << 20));
         clientDone.countDown();
 
-        awaitCount("dropped", 1);
+        awaitCount("aborted", 1);
         next.script(recordCopies());
         upload(random(200 << 10));
         awaitCount("same", 1);
@@ -206,7 +208,7 @@ final class MirrorIT {
 
         upload(random(40 << 20));
 
-        awaitCount("dropped", 1);
+        awaitCount("aborted", 1);
         clientDone.countDown();
     }
 
@@ -235,6 +237,46 @@ final class MirrorIT {
 
         awaitCount("same", 1);
         assertThat(next.connection(1).ending()).isNotNull();
+    }
+
+    @Test
+    void aCopyHasTheTimeoutsOfItsRoute() throws Exception {
+        next.script(BackendScript.silent());
+        start("timeout: 1h");
+
+        assertThat(EachVersion.HTTP_1.get(node, "/slow").status()).isEqualTo(200);
+
+        awaitCount("failed", 1);
+        assertThat(node.meter("millrace.policy.actions", "outcome", "expired")).isZero();
+    }
+
+    @Test
+    void aLargeResponseIsNotReadToItsEnd() throws Exception {
+        next.script(connection -> {
+            connection.requestOrNull();
+            connection.send("HTTP/1.1 200 OK\r\n\r\n");
+            while (true) {
+                connection.send(new byte[65_536]);
+            }
+        });
+        start("timeout: 1h");
+
+        node.exchange(GET);
+
+        awaitCount("same", 1);
+    }
+
+    @Test
+    void aCopyTakesNoPlaceInTheQueueOfItsPool() throws Exception {
+        next.script(BackendScript.silent());
+        node = TestNode.start(file("timeout: 1h")
+                .replace("name: next,", "name: next, limits: { per-endpoint: 1, queue: 10, queue-timeout: 1h },"));
+
+        for (int request = 0; request < 3; request++) {
+            node.exchange(GET);
+        }
+
+        awaitCount("failed", 2);
     }
 
     @Test
@@ -267,7 +309,7 @@ final class MirrorIT {
             client.reset();
         }
 
-        awaitCount("dropped", 1);
+        awaitCount("aborted", 1);
         assertThat(next.connection(0).ending()).isNotNull();
         assertThat(copies).isEmpty();
     }

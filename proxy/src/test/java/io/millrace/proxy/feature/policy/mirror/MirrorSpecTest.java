@@ -17,28 +17,37 @@ final class MirrorSpecTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             mirror: { percent: 10 }                | 28 | missing key "pool"
+            mirror: { pool: p }                    | 36 | serves the requests already
             mirror: { pool: q }                    | 36 | "q"
-            mirror: { pool: p, percent: 101 }      | 48 | out of range
-            mirror: { pool: p, percent: half }     | 48 | a number 0..100
-            mirror: { pool: p, max-requests: 0 }   | 53 | out of range
+            mirror: { pool: m, percent: 101 }      | 48 | out of range
+            mirror: { pool: m, percent: half }     | 48 | a number 0..100
+            mirror: { pool: m, max-requests: 0 }   | 53 | out of range
             """)
     void reportsAMistakeOnceWithItsPosition(String keys, int column, String message) {
-        GuardSpecsTest.assertMistake(keys, column, message);
+        assertThat(((ConfigReader.Invalid) ConfigReader.read("t.yaml", file(keys))).problems())
+                .singleElement()
+                .asString()
+                .startsWith("t.yaml:7:" + column + ": ")
+                .contains(message);
+    }
+
+    private static String file(String keys) {
+        return GuardSpecsTest.file(keys).replace("pools: [", "pools: [ { name: m, endpoints: [ b:80 ] },");
     }
 
     @ParameterizedTest
     @CsvSource({"10, 10", "10%, 10", "0.5, 0.5", "0.07 %, 0.07", "0, 0", "100, 100"})
     void readsAPercentWithOrWithoutItsSign(String written, String explained) {
-        Config config = ConfigReaderTest.valid(GuardSpecsTest.file("mirror: { pool: p, percent: " + written + " }"));
+        Config config = ConfigReaderTest.valid(file("mirror: { pool: m, percent: " + written + " }"));
 
         assertThat(config.listeners().get(0).routes().get(0).policies().all())
                 .extracting(PolicyConfig::describe)
-                .containsExactly("mirror: " + explained + "% to pool p");
+                .containsExactly("mirror: " + explained + "% to pool m");
     }
 
     @Test
     void refusesAMirrorOfARouteThatForwardsNothing() {
-        String file = GuardSpecsTest.file("mirror: { pool: p }").replace("{ pool: p, ", "{ respond: { status: 204 }, ");
+        String file = file("mirror: { pool: m }").replace("{ pool: p, ", "{ respond: { status: 204 }, ");
 
         assertThat(ConfigReader.read("t.yaml", file).toString()).contains("mirror has no effect on respond");
     }
