@@ -70,7 +70,7 @@ final class KeyLocationType implements ValueType<KeyLocation> {
                 reading.refuse(spot, "keys over plain http from a public host (expected: https)");
                 return null;
             }
-            reading.warn(spot, "keys over plain http: whoever can change that traffic can forge tokens");
+            reading.warn(spot, "keys over plain http: an attacker on the network can replace them and forge tokens");
         }
         return new KeyLocation.Url(uri);
     }
