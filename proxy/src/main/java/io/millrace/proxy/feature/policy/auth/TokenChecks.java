@@ -32,6 +32,9 @@ final class TokenChecks {
     static final int MAX_PENDING = 1024;
     static final int FEW_PENDING = 8;
 
+    /** The first read that a token waits for may have begun before its key was published. */
+    private static final int MAX_WAITS_FOR_KEYS = 2;
+
     /** A wrong signature is among them, because a provider may replace a key that has no id, or reuse an id. */
     private static final Set<Result> CURED_BY_NEW_KEYS =
             Set.of(TokenRefusal.NO_KEYS, TokenRefusal.UNKNOWN_KEY, TokenRefusal.SIGNATURE);
@@ -101,7 +104,7 @@ final class TokenChecks {
         Job job = new Job(token.copy(), wholeHash, keys, rules);
         CompletableFuture<Result> result = new CompletableFuture<>();
         pending.put(job, result);
-        submit(job, pendingByClient.merge(client, 1, Integer::sum), true, found -> {
+        submit(job, pendingByClient.merge(client, 1, Integer::sum), MAX_WAITS_FOR_KEYS, found -> {
             release(job, client);
             result.complete(found);
         });
@@ -117,8 +120,8 @@ final class TokenChecks {
         return turns.remove();
     }
 
-    private synchronized void submit(Job job, int rank, boolean mayWaitForKeys, Consumer<Result> done) {
-        Turn turn = new Turn(rank, sequence++, () -> run(job, rank, mayWaitForKeys, done));
+    private synchronized void submit(Job job, int rank, int waitsLeft, Consumer<Result> done) {
+        Turn turn = new Turn(rank, sequence++, () -> run(job, rank, waitsLeft, done));
         turns.add(turn);
         try {
             threads.execute(() -> nextTurn().check().run());
@@ -128,24 +131,20 @@ final class TokenChecks {
         }
     }
 
-    private void run(Job job, int rank, boolean mayWaitForKeys, Consumer<Result> done) {
+    private void run(Job job, int rank, int waitsLeft, Consumer<Result> done) {
         Result result = TokenRefusal.MALFORMED;
         CompletableFuture<Void> newKeys = null;
         try {
             KeySet keys = job.keys().current();
             result = verify(job, keys);
-            if (mayWaitForKeys && CURED_BY_NEW_KEYS.contains(result)) {
-                newKeys = job.keys().demand();
-                // A read may also have ended during the check.
-                if (newKeys == null && !keys.equals(job.keys().current())) {
-                    newKeys = CompletableFuture.completedFuture(null);
-                }
+            if (waitsLeft > 0 && CURED_BY_NEW_KEYS.contains(result)) {
+                newKeys = job.keys().demand(keys);
             }
         } finally {
             if (newKeys == null) {
                 done.accept(result);
             } else {
-                var unused = newKeys.thenRun(() -> submit(job, rank, false, done));
+                var unused = newKeys.thenRun(() -> submit(job, rank, waitsLeft - 1, done));
             }
         }
     }

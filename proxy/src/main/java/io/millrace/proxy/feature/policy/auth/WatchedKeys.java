@@ -131,8 +131,14 @@ final class WatchedKeys implements AutoCloseable {
         }
     }
 
-    /** Returns the read that a token with an unknown key may wait for; null if the last one was too recent. */
-    synchronized @Nullable CompletableFuture<Void> demand() {
+    /**
+     * Returns the read that a token may wait for whose key is not among {@code tried}. It is complete if the keys have changed since,
+     * and null if the last one was too recent.
+     */
+    synchronized @Nullable CompletableFuture<Void> demand(KeySet tried) {
+        if (!keys.equals(tried)) {
+            return CompletableFuture.completedFuture(null);
+        }
         if (running == null && clock.getAsLong() - demandedNanos >= DEMAND_INTERVAL_NANOS) {
             demandedNanos = clock.getAsLong();
             refresh();

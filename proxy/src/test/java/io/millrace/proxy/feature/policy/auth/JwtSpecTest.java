@@ -79,7 +79,7 @@ final class JwtSpecTest {
         ConfigReader.Result result =
                 ConfigReader.read("t.yaml", GuardSpecsTest.file(JWT + "keys: 'http://" + host + "/' } }"));
 
-        assertThat(((ConfigReader.Valid) result).warnings().toString()).contains("can forge tokens");
+        assertThat(((ConfigReader.Valid) result).warnings().toString()).contains("replace them and forge tokens");
     }
 
     @Test

@@ -196,6 +196,16 @@ final class TokenChecksTest {
     }
 
     @Test
+    void keysThatArrivedDuringACheckDoNotUseUpTheNextRead() throws IOException {
+        watch(HMAC.jwk());
+
+        assertThat(keys.demand(KeySet.EMPTY)).isCompleted();
+
+        write(RSA.jwk());
+        assertValid(RSA.token(VALID));
+    }
+
+    @Test
     void anUnknownKeyCausesAReadAtALimitedRate() throws IOException {
         watch(HMAC.jwk());
         write(TestSigner.jwks(HMAC, RSA));
