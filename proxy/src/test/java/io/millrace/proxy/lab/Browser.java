@@ -3,6 +3,7 @@ package io.millrace.proxy.lab;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.HostNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -10,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +39,7 @@ public final class Browser implements AutoCloseable {
     private static final String STARTED = "started successfully on port ";
 
     private final HttpClient client = HttpClient.newHttpClient();
+    private final FileLock network = HostNetwork.keepUnchanged();
     private final Path profile;
     private final ChildProcess driver;
     private final String session;
@@ -220,6 +223,7 @@ public final class Browser implements AutoCloseable {
         try {
             ask(HttpRequest.newBuilder(URI.create(session)).DELETE());
         } finally {
+            network.close();
             driver.close();
             try (Stream<Path> files = Files.walk(profile)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

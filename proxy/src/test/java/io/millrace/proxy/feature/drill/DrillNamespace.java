@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.drill;
 
+import io.millrace.proxy.testing.HostNetwork;
 import java.io.IOException;
+import java.nio.channels.FileLock;
 import java.util.List;
 
 /**
@@ -20,6 +22,8 @@ final class DrillNamespace implements AutoCloseable {
 
     private final String cable = "mr" + ProcessHandle.current().pid();
 
+    private final FileLock network = HostNetwork.change();
+
     DrillNamespace() throws IOException, InterruptedException {
         run("ip", "netns", "add", name);
         try {
@@ -30,6 +34,7 @@ final class DrillNamespace implements AutoCloseable {
             run("ip", "-n", name, "link", "set", cable + "i", "up");
             run("ip", "-n", name, "link", "set", "lo", "up");
         } catch (IOException | InterruptedException | AssertionError e) {
+            network.close();
             run("ip", "netns", "delete", name);
             throw e;
         }
@@ -59,7 +64,7 @@ final class DrillNamespace implements AutoCloseable {
     /** Errors: {@link IllegalStateException} when it cannot be taken away. */
     @Override
     public void close() {
-        try {
+        try (network) {
             run("ip", "link", "delete", cable + "o");
             run("ip", "netns", "delete", name);
         } catch (IOException | InterruptedException e) {
