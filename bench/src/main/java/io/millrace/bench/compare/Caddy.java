@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** A build of Caddy. It takes part only in the HTTP/3 study. */
+/** A build of Caddy. Without plugins it has no TCP proxy, rate limit or cache. */
 @NullMarked
 record Caddy(String name, String program) implements Contender {
     @Override
@@ -16,7 +16,16 @@ record Caddy(String name, String program) implements Contender {
 
     @Override
     public Set<Door> doors() {
-        return Set.of(Door.HTTP3);
+        return Set.of(
+                Door.HTTP,
+                Door.H2,
+                Door.TLS,
+                Door.PRODUCTION,
+                Door.PRODUCTION_TLS,
+                Door.HTTP3,
+                Door.STATIC,
+                Door.STATIC_TLS,
+                Door.COMPRESSION);
     }
 
     @Override
@@ -27,18 +36,13 @@ record Caddy(String name, String program) implements Contender {
     }
 
     @Override
-    public Server start(Lab lab, int backendPort, String jvmOptions) {
-        Path file = lab.fill("production-Caddyfile", name, backendPort, Map.of());
+    public Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions) {
+        Path file = lab.fill(group, "Caddyfile", name, backendPort, Map.of());
         String home = lab.file(name).toString();
         return lab.launchProxy(
                 name,
                 List.of(program, "run", "--adapter", "caddyfile", "--config", file.toString()),
                 Map.of("XDG_DATA_HOME", home, "XDG_CONFIG_HOME", home),
-                doors());
-    }
-
-    @Override
-    public Server startHttp3(Lab lab) {
-        return start(lab, lab.productionPort(), "");
+                Door.select(doors(), group));
     }
 }

@@ -27,6 +27,10 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class CompareMain implements Callable<Integer> {
+    private static final String CONTENDERS =
+            "millrace, haproxy, nginx, current, haproxy-current, nginx-current, nginx-h3, "
+                    + "caddy, traefik, varnish, undertow, vertx, reactor-netty";
+
     @Option(names = "--studies", split = ",", paramLabel = "NAME", description = "What to measure; --list shows all.")
     private List<String> studies = Studies.names();
 
@@ -34,8 +38,9 @@ public final class CompareMain implements Callable<Integer> {
             names = "--contenders",
             split = ",",
             paramLabel = "NAME",
-            description = "Who takes part: millrace, haproxy, nginx, varnish, undertow, vertx, reactor-netty.")
-    private List<String> contenders = List.of("millrace", "haproxy", "nginx");
+            description =
+                    "Who takes part: " + CONTENDERS + ". \"current\" is all that bench/install-peers.sh has installed.")
+    private List<String> contenders = List.of("millrace", "haproxy", "nginx", "current");
 
     @Mixin
     private final MillraceOptions millraces = new MillraceOptions();
@@ -158,26 +163,46 @@ public final class CompareMain implements Callable<Integer> {
 
     private List<Contender> contenders() {
         List<Contender> all = new ArrayList<>();
+        List<Contender> byPath = peers.contenders();
+        CurrentPeers current = CurrentPeers.ofThisUser();
         for (String name : contenders) {
             switch (name) {
                 case "millrace" -> all.addAll(millraces.contenders(place.tree()));
                 case "haproxy" -> all.add(Peer.HAPROXY);
                 case "nginx" -> all.add(Peer.NGINX);
+                case "current" -> all.addAll(installed(current, byPath));
                 case "varnish" -> all.add(new Varnish());
                 case "undertow" -> all.add(JavaPeer.UNDERTOW);
                 case "vertx" -> all.add(JavaPeer.VERTX);
                 case "reactor-netty" -> all.add(JavaPeer.REACTOR_NETTY);
-                default ->
-                    throw new CannotCompare("--contenders: \"" + name
-                            + "\" (expected: millrace, haproxy, nginx, varnish, undertow, vertx, reactor-netty)");
+                default -> {
+                    if (!CurrentPeers.NAMES.contains(name)) {
+                        throw new CannotCompare("--contenders: \"" + name + "\" (expected: " + CONTENDERS + ")");
+                    }
+                    all.add(current.named(name));
+                }
             }
         }
-        all.addAll(peers.contenders());
+        all.addAll(byPath);
         if (all.stream().map(Contender::name).distinct().count() < all.size()) {
             throw new CannotCompare("two contenders have the same name: "
                     + all.stream().map(Contender::name).toList());
         }
         return all;
+    }
+
+    /** The current peers that are installed, without those whose name a program on the command line has taken. */
+    private List<Contender> installed(CurrentPeers current, List<Contender> byPath) {
+        List<String> names = new ArrayList<>(CurrentPeers.NAMES);
+        byPath.forEach(peer -> names.remove(peer.name()));
+        List<String> missing =
+                names.stream().filter(name -> !current.isInstalled(name)).toList();
+        if (!missing.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("left out until bench/install-peers.sh has run: " + String.join(", ", missing));
+        }
+        return names.stream().filter(current::isInstalled).map(current::named).toList();
     }
 
     private void report(PrintWriter out, List<Run> runs, Path file) throws IOException {

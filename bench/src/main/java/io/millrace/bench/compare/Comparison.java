@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * The order in which everything is measured: studies of running proxies first, all proxies up, round by round, study by study, contender by
@@ -44,10 +43,10 @@ final class Comparison {
         contenders.forEach(Contender::prepare);
         try (Server backend = lab.startBackend()) {
             progress.accept("backend runs as process " + backend.pid());
-            measureRunning(Door.Group.PRODUCTION, lab::startProduction);
-            measureRunning(Door.Group.HTTP3, lab::startHttp3);
-            measureRunning(Door.Group.CONTENT, lab::startContent);
-            measureRunning(Door.Group.MINIMAL, contender -> lab.start(contender, lab.backendPort(), ""));
+            of(Study.OnRunning.class).stream()
+                    .map(study -> study.door().group())
+                    .distinct()
+                    .forEach(this::measureRunning);
             for (int round = 1; round <= lab.settings().rounds(); round++) {
                 measureFresh(onFresh, round);
             }
@@ -58,7 +57,7 @@ final class Comparison {
         return studies.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private void measureRunning(Door.Group group, Function<Contender, Server> start) {
+    private void measureRunning(Door.Group group) {
         List<Study.OnRunning> wanted = of(Study.OnRunning.class).stream()
                 .filter(study -> study.door().group() == group)
                 .toList();
@@ -66,7 +65,7 @@ final class Comparison {
         try {
             for (Contender contender : contenders) {
                 if (wanted.stream().anyMatch(study -> study.suits(contender))) {
-                    servers.put(contender, start.apply(contender));
+                    servers.put(contender, lab.start(contender, group));
                 }
             }
             wanted.forEach(study -> warmUp(study, servers));

@@ -29,25 +29,11 @@ interface Contender {
     /**
      * Starts its process; it need not listen yet.
      *
+     * @param group the doors to open; it has at least one of them
      * @param backendPort where it passes everything on to
      * @param jvmOptions further flags for those that run on a JVM, others ignore them
      */
-    Server start(Lab lab, int backendPort, String jvmOptions);
-
-    /** Starts a process with the configuration of the production workload; only for those that have {@link Door#PRODUCTION}. */
-    default Server startProduction(Lab lab) {
-        throw new CannotCompare(name() + " has no configuration for the production workload");
-    }
-
-    /** Starts a process with the configuration of the content workloads; only for those that have one of their doors. */
-    default Server startContent(Lab lab) {
-        throw new CannotCompare(name() + " has no configuration for the content workloads");
-    }
-
-    /** Starts a process for the production workload with HTTP/3 on; only for those that have {@link Door#HTTP3}. */
-    default Server startHttp3(Lab lab) {
-        throw new CannotCompare(name() + " has no configuration for HTTP/3");
-    }
+    Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions);
 
     /** True when it can take traffic for that door. */
     default boolean has(Door door) {

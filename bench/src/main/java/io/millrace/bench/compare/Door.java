@@ -29,10 +29,21 @@ enum Door {
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
-        MINIMAL,
-        PRODUCTION,
-        CONTENT,
-        HTTP3
+        MINIMAL(""),
+        PRODUCTION("production-"),
+        CONTENT("content-"),
+        HTTP3("production-");
+
+        private final String templatePrefix;
+
+        Group(String templatePrefix) {
+            this.templatePrefix = templatePrefix;
+        }
+
+        /** The file in {@code bench/peers} that configures this group, for a program whose files end in {@code suffix}. */
+        String template(String suffix) {
+            return templatePrefix + suffix;
+        }
     }
 
     Group group() {

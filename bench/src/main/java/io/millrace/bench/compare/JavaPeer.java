@@ -42,7 +42,7 @@ record JavaPeer(String name, Class<?> program, Class<?> library, Set<Door> doors
     }
 
     @Override
-    public Server start(Lab lab, int backendPort, String jvmOptions) {
+    public Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions) {
         List<String> command =
                 new ArrayList<>(List.of(lab.jvmOfMillrace().java().toString()));
         command.addAll(lab.jvmOfMillrace().flagsForOthers());

@@ -53,7 +53,7 @@ final class Lab implements AutoCloseable {
      * @param tree the folder that holds {@code bench/peers}
      * @param proxyCore the processor that the proxies have for themselves
      * @param loadCore the processor of load generator and backend
-     * @param firstPort the first of the ports that are used: ten, and sixteen for each contender
+     * @param firstPort the first of the ports that are used: ten, and one for each door of each contender
      */
     Lab(Settings settings, Path tree, int proxyCore, int loadCore, int firstPort) {
         this.settings = settings;
@@ -100,7 +100,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** The port of the eight endpoints of the production workload, on 127.0.0.1 to 127.0.0.8. */
-    int productionPort() {
+    private int productionPort() {
         return firstPort + PRODUCTION_OFFSET;
     }
 
@@ -147,8 +147,14 @@ final class Lab implements AutoCloseable {
         }
     }
 
-    /** Fills a template of {@code bench/peers} for one contender, with what only that one has. */
-    Path fill(String template, String contender, int backendPort, Map<String, String> own) {
+    /** Fills the template of {@code bench/peers} that configures {@code group} for one contender, with what only that one has. */
+    Path fill(Door.Group group, String suffix, String contender, int backendPort, Map<String, String> own) {
+        Map<String, String> values = new HashMap<>(own);
+        values.put("IF_HTTP3", Template.onlyIf(group == Door.Group.HTTP3));
+        return fill(group.template(suffix), contender, backendPort, values);
+    }
+
+    private Path fill(String template, String contender, int backendPort, Map<String, String> own) {
         boolean accessLog = settings.accessLogs();
         Map<String, String> values = new HashMap<>(own);
         ports(contender, Set.of(Door.values())).forEach((door, port) -> values.put(door.name(), port.toString()));
@@ -156,6 +162,7 @@ final class Lab implements AutoCloseable {
         values.put("NAME", contender);
         values.put("WORK", work.toString());
         values.put("FILES", file("files").toString());
+        values.put("IF_LOGS", Template.onlyIf(accessLog));
         values.put("LOG", accessLog ? "log stdout format raw local0\n  option httplog" : "no log");
         values.put("ACCESS_LOG", accessLog ? file(contender + "-access.log") + " combined buffer=64k" : "off");
         values.put("STREAM_LOG", accessLog ? file(contender + "-stream.log") + " relay buffer=64k" : "off");
@@ -177,24 +184,21 @@ final class Lab implements AutoCloseable {
         return ports;
     }
 
-    /** Starts a contender and waits until it listens. */
+    /** Starts a contender for minimal requests and waits until it listens. */
     Server start(Contender contender, int backendPort, String jvmOptions) {
-        return awaitReady(contender, contender.start(this, backendPort, jvmOptions));
+        return awaitReady(contender, contender.start(this, Door.Group.MINIMAL, backendPort, jvmOptions));
     }
 
-    /** Starts a contender for the production workload and waits until it listens. */
-    Server startProduction(Contender contender) {
-        return awaitReady(contender, contender.startProduction(this));
+    /** Starts a contender before the backend of {@code group} and waits until it listens. HTTP/3 has a TCP port as well. */
+    Server start(Contender contender, Door.Group group) {
+        return awaitReady(contender, contender.start(this, group, backendPort(group), ""));
     }
 
-    /** Starts a contender for the content workloads and waits until it listens. */
-    Server startContent(Contender contender) {
-        return awaitReady(contender, contender.startContent(this));
-    }
-
-    /** Starts a contender for HTTP/3 and waits until its TCP port of the same number listens. */
-    Server startHttp3(Contender contender) {
-        return awaitReady(contender, contender.startHttp3(this));
+    int backendPort(Door.Group group) {
+        return switch (group) {
+            case MINIMAL, CONTENT -> backendPort();
+            case PRODUCTION, HTTP3 -> productionPort();
+        };
     }
 
     /** Empties the access logs of a contender, which would otherwise grow by gigabytes and be written to disk during the runs of others. */
@@ -252,9 +256,9 @@ final class Lab implements AutoCloseable {
     Jvm jvmOfMillrace() {
         return jvms.values().stream()
                 .findFirst()
-                .orElseThrow(
-                        () -> new CannotCompare(
-                                "the Java peers take Java and flags from Millrace (expected: millrace among the contenders, before them)"));
+                .orElseThrow(() -> new CannotCompare(
+                        "the Java peers take Java and flags from Millrace (expected: millrace among the"
+                                + " contenders, before them)"));
     }
 
     @Override

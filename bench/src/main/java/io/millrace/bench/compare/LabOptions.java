@@ -5,7 +5,9 @@ import picocli.CommandLine.Option;
 
 /** The part of the command line that says where everything runs: ports, processors, the source tree. */
 final class LabOptions {
-    @Option(names = "--port", description = "The first of the ports that are used: ten, and 16 for each contender.")
+    @Option(
+            names = "--port",
+            description = "The first of the ports that are used: ten, and about 20 for each contender.")
     private int firstPort = 9400;
 
     @Option(names = "--proxy-core", description = "Processor of the proxies.")

@@ -52,10 +52,10 @@ record MemoryStudy(String name, String title, Holding holding, int most) impleme
                 Figure.BYTES_PER_CONNECTION, Figure.HEAP_BYTES_PER_CONNECTION, Figure.CONNECTIONS, Figure.MILLION_MIB);
     }
 
-    /** Java peers are left out: their memory is not a question that anybody asked. */
+    /** Peers with a garbage collector are left out: their resident memory does not show what is live. */
     @Override
     public boolean suits(Contender contender) {
-        return contender.has(door()) && contender.side() != Contender.Side.JAVA_PEER;
+        return contender.has(door()) && (contender instanceof Millrace || contender instanceof Peer);
     }
 
     @Override

@@ -86,39 +86,14 @@ record Millrace(String name, Path tree, String java, String flags, String transp
     }
 
     @Override
-    public Server start(Lab lab, int backendPort, String jvmOptions) {
-        return launch(lab, "millrace.yaml", backendPort, jvmOptions, Door.Group.MINIMAL);
-    }
-
-    @Override
-    public Server startProduction(Lab lab) {
-        return launch(lab, "production-millrace.yaml", lab.productionPort(), "", Door.Group.PRODUCTION);
-    }
-
-    @Override
-    public Server startContent(Lab lab) {
-        return launch(lab, "content-millrace.yaml", lab.backendPort(), "", Door.Group.CONTENT);
-    }
-
-    @Override
-    public Server startHttp3(Lab lab) {
-        return launch(lab, "production-millrace.yaml", lab.productionPort(), "", Door.Group.HTTP3);
-    }
-
-    private Server launch(Lab lab, String template, int backendPort, String jvmOptions, Door.Group group) {
+    public Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions) {
         Map<String, String> environment = new HashMap<>();
         environment.put("MILLRACE_JVM_OPTS", (flags + " " + jvmOptions).trim());
         if (!java.isEmpty()) {
             environment.put("MILLRACE_JAVA", java);
         }
-        Map<String, String> own = Map.of(
-                "TRANSPORT",
-                transport,
-                "IF_POLICIES",
-                hasPolicies() ? "" : "#",
-                "IF_HTTP3",
-                group == Door.Group.HTTP3 ? "" : "#");
-        Path file = lab.fill(template, name, backendPort, own);
+        Map<String, String> own = Map.of("TRANSPORT", transport, "IF_POLICIES", Template.onlyIf(hasPolicies()));
+        Path file = lab.fill(group, "millrace.yaml", name, backendPort, own);
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
         return lab.launchProxy(name, command, environment, Door.select(doors(), group));
     }

@@ -20,7 +20,9 @@ record Peer(String name, Kind kind, String program) implements Contender {
 
     enum Kind {
         HAPROXY,
-        NGINX
+        NGINX,
+        /** A build that is there only because the others lack HTTP/3. */
+        NGINX_FOR_HTTP3
     }
 
     @Override
@@ -31,13 +33,21 @@ record Peer(String name, Kind kind, String program) implements Contender {
     @Override
     public Set<Door> doors() {
         Set<Door> doors = EnumSet.allOf(Door.class);
-        if (kind == Kind.HAPROXY) {
-            doors.removeIf(door -> door.group() == Door.Group.CONTENT);
-        }
-        if (kind == Kind.HAPROXY || !Commands.output(10, List.of(program, "-V")).contains("--with-http_v3_module")) {
+        doors.removeIf(door -> switch (kind) {
+            case HAPROXY -> door.group() == Door.Group.CONTENT;
+            case NGINX -> false;
+            case NGINX_FOR_HTTP3 -> door != Door.HTTP3;
+        });
+        if (!hasHttp3()) {
             doors.remove(Door.HTTP3);
         }
         return doors;
+    }
+
+    private boolean hasHttp3() {
+        return kind == Kind.HAPROXY
+                ? Commands.output(10, List.of(program, "-vv")).contains(" +QUIC ")
+                : Commands.output(10, List.of(program, "-V")).contains("--with-http_v3_module");
     }
 
     @Override
@@ -48,35 +58,14 @@ record Peer(String name, Kind kind, String program) implements Contender {
     }
 
     @Override
-    public Server start(Lab lab, int backendPort, String jvmOptions) {
-        return launch(lab, "", backendPort, Door.Group.MINIMAL);
-    }
-
-    @Override
-    public Server startProduction(Lab lab) {
-        return launch(lab, "production-", lab.productionPort(), Door.Group.PRODUCTION);
-    }
-
-    @Override
-    public Server startContent(Lab lab) {
-        return launch(lab, "content-", lab.backendPort(), Door.Group.CONTENT);
-    }
-
-    @Override
-    public Server startHttp3(Lab lab) {
-        return launch(lab, "production-", lab.productionPort(), Door.Group.HTTP3);
-    }
-
-    private Server launch(Lab lab, String templatePrefix, int backendPort, Door.Group group) {
+    public Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions) {
         List<String> command = switch (kind) {
             case HAPROXY -> {
-                Path file = lab.fill(templatePrefix + "haproxy.cfg", name, backendPort, Map.of());
+                Path file = lab.fill(group, "haproxy.cfg", name, backendPort, Map.of());
                 yield List.of(program, "-db", "-f", file.toString());
             }
-            case NGINX -> {
-                Map<String, String> own =
-                        Map.of("LOAD_STREAM", loadStreamModule(), "IF_HTTP3", group == Door.Group.HTTP3 ? "" : "#");
-                Path file = lab.fill(templatePrefix + "nginx.conf", name, backendPort, own);
+            case NGINX, NGINX_FOR_HTTP3 -> {
+                Path file = lab.fill(group, "nginx.conf", name, backendPort, Map.of("LOAD_STREAM", loadStreamModule()));
                 // Some builds default to a group "nobody", which Debian lacks. Without root, nginx ignores the
                 // directive.
                 yield List.of(program, "-e", "stderr", "-g", "user root;", "-c", file.toString());

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Option;
 
-/** The options that add builds of HAProxy, nginx and Caddy by path. */
+/** The options that add builds of HAProxy, nginx, Caddy and Traefik by path. */
 @NullMarked
 final class PeerOptions {
     @Option(names = "--haproxy", paramLabel = "NAME=PATH", description = "Another HAProxy program; may be repeated.")
@@ -18,14 +18,18 @@ final class PeerOptions {
     @Option(names = "--nginx", paramLabel = "NAME=PATH", description = "Another nginx program; may be repeated.")
     private Map<String, Path> nginxes = new LinkedHashMap<>();
 
-    @Option(names = "--caddy", paramLabel = "NAME=PATH", description = "A Caddy program, for HTTP/3; may be repeated.")
+    @Option(names = "--caddy", paramLabel = "NAME=PATH", description = "Another Caddy program; may be repeated.")
     private Map<String, Path> caddies = new LinkedHashMap<>();
+
+    @Option(names = "--traefik", paramLabel = "NAME=PATH", description = "Another Traefik program; may be repeated.")
+    private Map<String, Path> traefiks = new LinkedHashMap<>();
 
     List<Contender> contenders() {
         List<Contender> peers = new ArrayList<>();
         haproxies.forEach((name, path) -> peers.add(new Peer(name, Peer.Kind.HAPROXY, program("--haproxy", path))));
         nginxes.forEach((name, path) -> peers.add(new Peer(name, Peer.Kind.NGINX, program("--nginx", path))));
         caddies.forEach((name, path) -> peers.add(new Caddy(name, program("--caddy", path))));
+        traefiks.forEach((name, path) -> peers.add(new Traefik(name, program("--traefik", path))));
         return peers;
     }
 

@@ -14,6 +14,11 @@ final class Template {
 
     private Template() {}
 
+    /** The value of a word at the start of a line: it turns the line into a comment unless {@code wanted}. */
+    static String onlyIf(boolean wanted) {
+        return wanted ? "" : "#";
+    }
+
     /** The text with every word filled in. Errors: {@link CannotCompare} names a word without a value. */
     static String filled(String text, Map<String, String> values) {
         return WORD.matcher(text).replaceAll(word -> {

@@ -32,7 +32,7 @@ record Varnish() implements Contender {
     }
 
     @Override
-    public Server start(Lab lab, int backendPort, String jvmOptions) {
+    public Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions) {
         List<String> command = new ArrayList<>(List.of("varnishd", "-j", "none", "-F", "-T", "none"));
         command.addAll(List.of("-n", lab.file("varnish").toString(), "-s", "malloc,256m"));
         command.addAll(List.of("-a", "127.0.0.1:" + lab.ports(name(), doors()).get(Door.CACHE)));
@@ -40,10 +40,5 @@ record Varnish() implements Contender {
         // One pool for one core. The shared log is a mapped file: a small one causes few page faults on a disk.
         command.addAll(List.of("-p", "thread_pools=1", "-p", "vsl_space=1M"));
         return lab.launchProxy(name(), command, Map.of(), doors());
-    }
-
-    @Override
-    public Server startContent(Lab lab) {
-        return start(lab, lab.backendPort(), "");
     }
 }

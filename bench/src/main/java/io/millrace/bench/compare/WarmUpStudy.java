@@ -30,7 +30,7 @@ record WarmUpStudy(String name, String title, ProductionStudy workload) implemen
 
     @Override
     public Measured measure(Lab lab, Contender contender) {
-        try (Server server = lab.startProduction(contender)) {
+        try (Server server = lab.start(contender, Door.Group.PRODUCTION)) {
             double[] speeds = new double[2 * lab.settings().warmupSeconds()];
             for (int second = 0; second < speeds.length; second++) {
                 CpuTime before = Proc.cpuTime(server.pid());

@@ -3,8 +3,10 @@ package io.millrace.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +34,24 @@ class CompareCommandTest {
 
     @Test
     void refusesAContenderThatDoesNotExistInOneLine() {
-        assertThat(execute("--contenders", "millrace,traefik")).isEqualTo(1);
+        assertThat(execute("--contenders", "millrace,squid")).isEqualTo(1);
 
         assertThat(err.toString())
-                .startsWith("compare: --contenders: \"traefik\" (expected: millrace, ")
+                .startsWith("compare: --contenders: \"squid\" (expected: millrace, ")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void findsAnInstalledPeerAndSaysHowToInstallAMissingOne(@TempDir Path cache) throws IOException {
+        Path program = Files.createDirectories(cache.resolve("haproxy/bin")).resolve("haproxy");
+        assertThat(Files.createFile(program).toFile().setExecutable(true)).isTrue();
+        CurrentPeers peers = new CurrentPeers(cache);
+
+        assertThat(peers.named("haproxy-current"))
+                .isEqualTo(new Peer("haproxy-current", Peer.Kind.HAPROXY, program.toString()));
+        assertThatThrownBy(() -> peers.named("nginx-h3"))
+                .isInstanceOf(CannotCompare.class)
+                .hasMessage("missing: " + cache.resolve("nginx-h3/bin/nginx") + "; run bench/install-peers.sh");
     }
 
     @Test

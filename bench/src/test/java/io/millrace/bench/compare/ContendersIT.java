@@ -1,6 +1,7 @@
 package io.millrace.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -35,7 +36,35 @@ class ContendersIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"millrace", "haproxy", "nginx", "haproxy-current", "nginx-current", "caddy", "traefik"})
+    void logsTheRequestsOfTheProductionWorkloadWithoutTheirHeaders(String name) {
+        Contender contender = contender(name);
+        contender.prepare();
+        try (Lab lab = new Lab(LOGGED, TREE, 0, 1, 19400);
+                Server backend = lab.startBackend()) {
+            assertThat(backend.pid()).isPositive();
+            Load load;
+            try (Server server = lab.start(contender, Door.Group.PRODUCTION)) {
+                load = new ProductionStudy("", "", ProductionStudy.HTTP1, false).load(lab, server, 2);
+            }
+
+            String logs = Proc.read(lab.file(name + "-access.log").toString())
+                    + Proc.read(lab.file(name + ".log").toString());
+            assertThat(logs.lines()
+                            .filter(line -> line.contains("/api/v2/orders/"))
+                            .count())
+                    .isPositive()
+                    .isGreaterThanOrEqualTo(load.completed());
+            assertThat(logs.contains("Sec-Fetch-Mode")).isFalse();
+        }
+    }
+
     private static Contender contender(String name) {
+        if (CurrentPeers.NAMES.contains(name)) {
+            assumeTrue(CurrentPeers.ofThisUser().isInstalled(name), "run bench/install-peers.sh");
+            return CurrentPeers.ofThisUser().named(name);
+        }
         return switch (name) {
             case "haproxy" -> Peer.HAPROXY;
             case "nginx" -> Peer.NGINX;

@@ -1,0 +1,41 @@
+package io.millrace.bench.compare;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The peers that {@code bench/install-peers.sh} installs into {@code directory}. */
+@NullMarked
+record CurrentPeers(Path directory) {
+    static final List<String> NAMES = List.of("haproxy-current", "nginx-current", "nginx-h3", "caddy", "traefik");
+
+    static CurrentPeers ofThisUser() {
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        return new CurrentPeers(Path.of(cache.isEmpty() ? System.getenv("HOME") + "/.cache" : cache, "millrace-ci"));
+    }
+
+    boolean isInstalled(String name) {
+        return Files.isExecutable(program(name));
+    }
+
+    /** The peer with one of {@link #NAMES}. Errors: {@link CannotCompare} if it is not installed. */
+    Contender named(String name) {
+        String program = program(name).toString();
+        if (!isInstalled(name)) {
+            throw new CannotCompare("missing: " + program + "; run bench/install-peers.sh");
+        }
+        return switch (name) {
+            case "haproxy-current" -> new Peer(name, Peer.Kind.HAPROXY, program);
+            case "nginx-current" -> new Peer(name, Peer.Kind.NGINX, program);
+            case "nginx-h3" -> new Peer(name, Peer.Kind.NGINX_FOR_HTTP3, program);
+            case "caddy" -> new Caddy(name, program);
+            case "traefik" -> new Traefik(name, program);
+            default -> throw new IllegalArgumentException("name: " + name + " (expected: one of " + NAMES + ")");
+        };
+    }
+
+    private Path program(String name) {
+        return directory.resolve(name.replace("-current", "")).resolve("bin").resolve(name.replaceAll("-.*", ""));
+    }
+}
