@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** A build of Caddy. Without plugins it has no TCP proxy, rate limit or cache. */
+/** A build of Caddy. Without plugins it has no TCP proxy, TCP check, rate limit or cache. */
 @NullMarked
 record Caddy(String name, String program) implements Contender {
     @Override
@@ -25,7 +25,9 @@ record Caddy(String name, String program) implements Contender {
                 Door.HTTP3,
                 Door.STATIC,
                 Door.STATIC_TLS,
-                Door.COMPRESSION);
+                Door.COMPRESSION,
+                Door.HTTP_CHECKS,
+                Door.SITES);
     }
 
     @Override

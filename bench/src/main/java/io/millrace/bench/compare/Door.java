@@ -25,14 +25,20 @@ enum Door {
     COMPRESSION,
     CACHE,
     CACHE_TLS,
-    HTTP3;
+    HTTP3,
+    TCP_CHECKS,
+    HTTP_CHECKS,
+    SITES;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
         MINIMAL(""),
         PRODUCTION("production-"),
         CONTENT("content-"),
-        HTTP3("production-");
+        HTTP3("production-"),
+        TCP_CHECKS("checks-"),
+        HTTP_CHECKS("checks-"),
+        SITES("sites-");
 
         private final String templatePrefix;
 
@@ -52,6 +58,9 @@ enum Door {
             case PRODUCTION, PRODUCTION_TLS -> Group.PRODUCTION;
             case STATIC, STATIC_TLS, COMPRESSION, CACHE, CACHE_TLS -> Group.CONTENT;
             case HTTP3 -> Group.HTTP3;
+            case TCP_CHECKS -> Group.TCP_CHECKS;
+            case HTTP_CHECKS -> Group.HTTP_CHECKS;
+            case SITES -> Group.SITES;
         };
     }
 

@@ -3,17 +3,14 @@ package io.millrace.bench.compare;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** How long it takes from the start of the command until the first request is answered, with everything else on the machine at rest. */
 record FirstByte(String name, String title) implements Study.OnFresh {
     private static final byte[] REQUEST = "GET / HTTP/1.1\r\nHost: bench\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final String GOOD = "HTTP/1.1 200";
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     @Override
     public Door door() {
@@ -27,16 +24,9 @@ record FirstByte(String name, String title) implements Study.OnFresh {
 
     @Override
     public Measured measure(Lab lab, Contender contender) {
-        long startNanos = System.nanoTime();
         try (Server server = contender.start(lab, Door.Group.MINIMAL, lab.backendPort(), "")) {
             int port = server.port(Door.HTTP);
-            while (!isAnswered(port)) {
-                if (System.nanoTime() - startNanos > LONGEST_NANOS) {
-                    throw new CannotCompare(contender.name() + " answers nothing");
-                }
-                LockSupport.parkNanos(AGAIN_NANOS);
-            }
-            double millis = (System.nanoTime() - startNanos) / 1e6;
+            double millis = server.millisUntil(() -> isAnswered(port), Duration.ofMillis(1));
             lab.noteReady(contender, server);
             return Measured.of(Map.of(Figure.FIRST_BYTE_MILLIS, millis));
         }

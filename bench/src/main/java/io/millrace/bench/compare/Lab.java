@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 final class Lab implements AutoCloseable {
     private static final int LOCK_OFFSET = 2;
     private static final int PRODUCTION_OFFSET = 3;
+    private static final int FLEET_OFFSET = 4;
     private static final int DOORS_OFFSET = 10;
 
     /** The files that the backend serves, by name and size: those that the targets name. */
@@ -122,6 +123,7 @@ final class Lab implements AutoCloseable {
                 "backend.conf",
                 "backend",
                 backendPort(),
+                List.of(),
                 Map.of(
                         "PRODUCTION_BACKEND",
                         Integer.toString(productionPort()),
@@ -129,6 +131,15 @@ final class Lab implements AutoCloseable {
                         "0123456789abcdef".repeat(128)));
         List<String> command = List.of("nginx", "-c", configuration.toString());
         return launch("backend", loadCore, command, Map.of(), Map.of(Door.HTTP, backendPort()))
+                .awaitOpen(START_SECONDS);
+    }
+
+    /** Starts the backend of a fleet. Its port on 127.0.0.1 has the status page. */
+    Server startFleet(Fleet fleet) {
+        int port = firstPort + FLEET_OFFSET;
+        Path configuration = fill("fleet.conf", "fleet", port, fleet.words(), Map.of());
+        List<String> command = List.of("nginx", "-c", configuration.toString());
+        return launch("fleet", loadCore, command, Map.of(), Map.of(Door.HTTP, port))
                 .awaitOpen(START_SECONDS);
     }
 
@@ -151,10 +162,18 @@ final class Lab implements AutoCloseable {
     Path fill(Door.Group group, String suffix, String contender, int backendPort, Map<String, String> own) {
         Map<String, String> values = new HashMap<>(own);
         values.put("IF_HTTP3", Template.onlyIf(group == Door.Group.HTTP3));
-        return fill(group.template(suffix), contender, backendPort, values);
+        values.put("IF_TCP_CHECKS", Template.onlyIf(group == Door.Group.TCP_CHECKS));
+        values.put("IF_HTTP_CHECKS", Template.onlyIf(group == Door.Group.HTTP_CHECKS));
+        return fill(
+                group.template(suffix), contender, backendPort, Fleet.of(group).words(), values);
     }
 
-    private Path fill(String template, String contender, int backendPort, Map<String, String> own) {
+    private Path fill(
+            String template,
+            String contender,
+            int backendPort,
+            List<Map<String, String>> items,
+            Map<String, String> own) {
         boolean accessLog = settings.accessLogs();
         Map<String, String> values = new HashMap<>(own);
         ports(contender, Set.of(Door.values())).forEach((door, port) -> values.put(door.name(), port.toString()));
@@ -171,7 +190,8 @@ final class Lab implements AutoCloseable {
                 accessLog
                         ? "access-log: { to: " + file(contender + "-access.log") + ", format: clf }"
                         : "# no access log");
-        return Template.fill(tree.resolve("bench/peers").resolve(template), values, file(contender + "-" + template));
+        return Template.fill(
+                tree.resolve("bench/peers").resolve(template), values, items, file(contender + "-" + template));
     }
 
     /** The ports of a contender's doors; a contender keeps them for the whole comparison. */
@@ -194,10 +214,11 @@ final class Lab implements AutoCloseable {
         return awaitReady(contender, contender.start(this, group, backendPort(group), ""));
     }
 
-    int backendPort(Door.Group group) {
+    private int backendPort(Door.Group group) {
         return switch (group) {
             case MINIMAL, CONTENT -> backendPort();
             case PRODUCTION, HTTP3 -> productionPort();
+            case TCP_CHECKS, HTTP_CHECKS, SITES -> firstPort + FLEET_OFFSET;
         };
     }
 

@@ -48,7 +48,16 @@ record Millrace(String name, Path tree, String java, String flags, String transp
     @Override
     public Set<Door> doors() {
         Set<Door> doors = EnumSet.of(
-                Door.HTTP, Door.TCP, Door.TCP_HALF_CLOSE, Door.H2, Door.TLS, Door.PRODUCTION, Door.PRODUCTION_TLS);
+                Door.HTTP,
+                Door.TCP,
+                Door.TCP_HALF_CLOSE,
+                Door.H2,
+                Door.TLS,
+                Door.PRODUCTION,
+                Door.PRODUCTION_TLS,
+                Door.TCP_CHECKS,
+                Door.HTTP_CHECKS,
+                Door.SITES);
         if (hasPolicies()) {
             doors.add(Door.POLICIES);
         }

@@ -35,7 +35,7 @@ record Peer(String name, Kind kind, String program) implements Contender {
         Set<Door> doors = EnumSet.allOf(Door.class);
         doors.removeIf(door -> switch (kind) {
             case HAPROXY -> door.group() == Door.Group.CONTENT;
-            case NGINX -> false;
+            case NGINX -> door == Door.TCP_CHECKS || door == Door.HTTP_CHECKS;
             case NGINX_FOR_HTTP3 -> door != Door.HTTP3;
         });
         if (!hasHttp3()) {
@@ -61,6 +61,9 @@ record Peer(String name, Kind kind, String program) implements Contender {
     public Server start(Lab lab, Door.Group group, int backendPort, String jvmOptions) {
         List<String> command = switch (kind) {
             case HAPROXY -> {
+                if (group == Door.Group.SITES) {
+                    lab.fill(group, "haproxy.map", name, backendPort, Map.of());
+                }
                 Path file = lab.fill(group, "haproxy.cfg", name, backendPort, Map.of());
                 yield List.of(program, "-db", "-f", file.toString());
             }

@@ -74,6 +74,14 @@ public final class Proc {
                 .sum();
     }
 
+    /** The resident memory of the largest among a process and its children: a forked worker shares its parent's pages. */
+    static long largestResidentBytes(long pid) {
+        return tree(pid)
+                .map(each -> residentBytes(read("/proc/" + each + "/status")))
+                .max()
+                .orElse(0);
+    }
+
     /** The resident memory out of the text of a {@code status} file, 0 when the process has none. */
     static long residentBytes(String status) {
         return status.lines()

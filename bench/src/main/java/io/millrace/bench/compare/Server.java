@@ -7,9 +7,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * A server process on this machine, with the ports it listens on.
@@ -19,11 +21,13 @@ import java.util.concurrent.locks.LockSupport;
 final class Server implements AutoCloseable {
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long GRACE_SECONDS = 5;
+    private static final long FIRST_RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     private final String name;
     private final Process process;
     private final Map<Door, Integer> ports;
     private final Path log;
+    private final long startNanos = System.nanoTime();
 
     Server(String name, Process process, Map<Door, Integer> ports, Path log) {
         this.name = name;
@@ -58,6 +62,17 @@ final class Server implements AutoCloseable {
             }
         }
         return this;
+    }
+
+    /** The time from its start until it has {@code responded}. Errors: {@link CannotCompare} with its log if it never does. */
+    double millisUntil(BooleanSupplier responded, Duration retry) {
+        while (!responded.getAsBoolean()) {
+            if (!process.isAlive() || System.nanoTime() - startNanos > FIRST_RESPONSE_NANOS) {
+                throw new CannotCompare(name + " does not respond:\n" + Proc.read(log.toString()));
+            }
+            LockSupport.parkNanos(retry.toNanos());
+        }
+        return (System.nanoTime() - startNanos) / 1e6;
     }
 
     private static boolean isOpen(int port) {

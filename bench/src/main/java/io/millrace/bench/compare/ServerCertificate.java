@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 
 /** The certificate that every contender shows: ECDSA P-256, signed by itself, made anew for each comparison. */
 final class ServerCertificate {
@@ -14,7 +15,7 @@ final class ServerCertificate {
 
     /** Writes {@code server.pem}, {@code server.key} and, as HAProxy wants it, both in {@code server-both.pem}. */
     static void write(Path folder) {
-        X509Bundle bundle = newBundle();
+        X509Bundle bundle = newBundle("bench");
         try {
             Files.writeString(folder.resolve("server.pem"), bundle.getCertificatePEM());
             writeSecret(folder.resolve("server.key"), bundle.getPrivateKeyPEM());
@@ -24,12 +25,25 @@ final class ServerCertificate {
         }
     }
 
-    private static X509Bundle newBundle() {
+    /** Creates {@code directory} with a file {@code HOST.pem} for each host, which holds its certificate and key. */
+    static void writeEach(Path directory, List<String> hosts) {
+        try {
+            Files.createDirectory(directory);
+            for (String host : hosts) {
+                X509Bundle bundle = newBundle(host);
+                writeSecret(directory.resolve(host + ".pem"), bundle.getCertificatePEM() + bundle.getPrivateKeyPEM());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static X509Bundle newBundle(String host) {
         try {
             return new CertificateBuilder()
                     .ecp256()
-                    .subject("CN=bench")
-                    .addSanDnsName("bench")
+                    .subject("CN=" + host)
+                    .addSanDnsName(host)
                     .setIsCertificateAuthority(true)
                     .buildSelfSigned();
         } catch (Exception e) {

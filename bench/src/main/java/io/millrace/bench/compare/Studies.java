@@ -55,6 +55,9 @@ final class Studies {
                     "idle-tls-memory", "idle connection over TLS", MemoryStudy.Holding.IDLE_TLS, Integer.MAX_VALUE),
             new MemoryStudy("download-memory", "stalled download", MemoryStudy.Holding.STALLED_DOWNLOAD, 200),
             new MemoryStudy("upload-memory", "stalled upload", MemoryStudy.Holding.STALLED_UPLOAD, 200),
+            new ChecksStudy("checks-tcp", "4,000 TCP health checks every 2 s", Door.TCP_CHECKS),
+            new ChecksStudy("checks-http", "4,000 HTTP health checks every 2 s", Door.HTTP_CHECKS),
+            new ManySitesStudy("many-sites", "1,000 sites, start and memory"),
             new FirstByte("start", "start to first byte"),
             new WarmUpStudy("warm-up", "start to full speed, HTTP/2 over TLS", PRODUCTION_H2),
             new Pauses("pauses", "pauses at 20,000 req/s"));

@@ -27,7 +27,10 @@ record Traefik(String name, String program) implements Contender {
                 Door.POLICIES,
                 Door.PRODUCTION,
                 Door.PRODUCTION_TLS,
-                Door.HTTP3);
+                Door.HTTP3,
+                Door.TCP_CHECKS,
+                Door.HTTP_CHECKS,
+                Door.SITES);
     }
 
     @Override

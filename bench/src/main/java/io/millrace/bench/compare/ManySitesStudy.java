@@ -1,0 +1,110 @@
+package io.millrace.bench.compare;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The time from the start to the first response, and the resident memory after every site has answered one request. Each
+ * site has a certificate, five routes and a pool. A response counts if it has the site's certificate and endpoint.
+ */
+@NullMarked
+record ManySitesStudy(String name, String title) implements Study.OnFresh {
+    /** One for each route in the templates. */
+    private static final List<String> PATHS = List.of("/", "/api/a", "/admin/a", "/images/a", "/static/a");
+
+    /** Long, because a proxy that listens before it is ready pays for each attempt with a handshake. */
+    private static final Duration RETRY = Duration.ofMillis(20);
+
+    private static final int TIMEOUT_MILLIS = 30_000;
+
+    @Override
+    public Door door() {
+        return Door.SITES;
+    }
+
+    @Override
+    public List<Figure> figures() {
+        return List.of(Figure.FIRST_BYTE_MILLIS, Figure.RESIDENT_MIB, Figure.ERRORS);
+    }
+
+    @Override
+    public List<Figure> compared() {
+        return figures().subList(0, 2);
+    }
+
+    @Override
+    public Measured measure(Lab lab, Contender contender) {
+        int sites = Fleet.SITES.size();
+        if (!Files.exists(lab.file("sites"))) {
+            ServerCertificate.writeEach(
+                    lab.file("sites"),
+                    IntStream.range(0, sites).mapToObj(Fleet::host).toList());
+        }
+        SSLContext tls = newClient();
+        try (Server backend = lab.startFleet(Fleet.SITES);
+                Server server = contender.start(lab, Door.Group.SITES, backend.port(Door.HTTP), "")) {
+            int port = server.port(Door.SITES);
+            double millis = server.millisUntil(() -> isServed(tls, port, sites - 1), RETRY);
+            lab.noteReady(contender, server);
+            long failed = IntStream.range(0, sites)
+                    .filter(site -> !isServed(tls, port, site))
+                    .count();
+            return new Measured(
+                    Map.of(
+                            Figure.FIRST_BYTE_MILLIS,
+                            millis,
+                            Figure.RESIDENT_MIB,
+                            Proc.largestResidentBytes(server.pid()) / 1048576.0,
+                            Figure.ERRORS,
+                            (double) failed),
+                    failed == 0 ? Map.of() : Map.of("site not served", failed));
+        }
+    }
+
+    private static SSLContext newClient() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot create a TLS client", e);
+        }
+    }
+
+    private static boolean isServed(SSLContext tls, int port, int site) {
+        String host = Fleet.host(site);
+        try (Socket plain = new Socket()) {
+            plain.connect(Server.address(port), TIMEOUT_MILLIS);
+            plain.setSoTimeout(TIMEOUT_MILLIS);
+            plain.setTcpNoDelay(true);
+            try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, host, port, true)) {
+                SSLParameters parameters = socket.getSSLParameters();
+                parameters.setServerNames(List.of(new SNIHostName(host)));
+                socket.setSSLParameters(parameters);
+                String request = "GET " + PATHS.get(site % PATHS.size()) + " HTTP/1.1\r\nHost: " + host
+                        + "\r\nConnection: close\r\n\r\n";
+                socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+                String subject = socket.getSession().getPeerPrincipal().getName();
+                String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+                return subject.equals("CN=" + host)
+                        && response.startsWith("HTTP/1.1 200")
+                        && response.endsWith("\r\n\r\n" + Fleet.address(site));
+            }
+        } catch (IOException notServed) {
+            return false;
+        }
+    }
+}
