@@ -1,9 +1,7 @@
 package io.millrace.proxy.net.tls;
 
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,11 +15,12 @@ final class ChainOrder {
     private ChainOrder() {}
 
     /** Returns the chain of the first certificate that matches {@code key}, or an empty list if none does. */
-    static List<X509Certificate> chainOf(PrivateKey key, List<X509Certificate> certificates) {
+    static List<X509Certificate> chainOf(PrivateKey key, List<X509Certificate> certificates, Provider provider) {
         List<X509Certificate> unused = new ArrayList<>(new LinkedHashSet<>(certificates));
         List<X509Certificate> chain = new ArrayList<>();
-        Optional<X509Certificate> next =
-                unused.stream().filter(certificate -> matches(key, certificate)).findFirst();
+        Optional<X509Certificate> next = unused.stream()
+                .filter(certificate -> KeyMatch.matches(key, certificate.getPublicKey(), provider))
+                .findFirst();
         while (next.isPresent()) {
             chain.add(next.get());
             unused.remove(next.get());
@@ -36,7 +35,7 @@ final class ChainOrder {
                 .filter(candidate -> candidate.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
                 .toList();
         return named.stream()
-                .filter(candidate -> signed(candidate, issued))
+                .filter(candidate -> named.size() == 1 || signed(candidate, issued))
                 .findFirst()
                 .or(() -> named.stream().findFirst());
     }
@@ -45,22 +44,6 @@ final class ChainOrder {
         try {
             issued.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
-    }
-
-    private static boolean matches(PrivateKey key, X509Certificate certificate) {
-        byte[] message = "match".getBytes(StandardCharsets.US_ASCII);
-        try {
-            Signature signature =
-                    Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
-            signature.initSign(key);
-            signature.update(message);
-            byte[] signed = signature.sign();
-            signature.initVerify(certificate.getPublicKey());
-            signature.update(message);
-            return signature.verify(signed);
         } catch (GeneralSecurityException e) {
             return false;
         }

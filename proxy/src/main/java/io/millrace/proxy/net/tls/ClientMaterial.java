@@ -38,8 +38,9 @@ record ClientMaterial(
     static ClientMaterial loadOrNull(ClientTls.Plan plan, ClientMaterial beforeOrNull, Loading loading) {
         PoolTlsConfig config = plan.config();
         Identity shown = beforeOrNull == null ? null : beforeOrNull.identityOrNull;
-        Identity identity =
-                config.certificate() == null ? null : Identity.loadOrNull(config.certificate(), shown, loading);
+        Identity identity = config.certificate() == null
+                ? null
+                : Identity.loadOrNull(config.certificate(), shown, plan.provider(), loading);
         Trust trust = trustOrNull(config, beforeOrNull, loading);
         if (config.certificate() != null && identity == null || config.verify() && trust == null) {
             return null;

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.FileRef;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -27,9 +28,18 @@ record Identity(
         return EcCurve.ofOrNull(key);
     }
 
+    /** Whether both have the same chain, key and OCSP response. */
+    boolean isSameAs(Identity other) {
+        return chain.equals(other.chain) && key.equals(other.key) && Arrays.equals(ocspOrNull(), other.ocspOrNull());
+    }
+
+    private byte[] ocspOrNull() {
+        return stapleOrNull == null ? null : stapleOrNull.response();
+    }
+
     /** Reads and checks the files; null when they cannot be used, and then {@code loading} has problems. */
     static Identity loadOrNull(CertificateFiles files, Loading loading) {
-        return loadOrNull(files, null, loading);
+        return loadOrNull(files, null, Provider.JDK, loading);
     }
 
     /**
@@ -37,9 +47,10 @@ record Identity(
      * authority's answer.
      *
      * @param beforeOrNull what the same files said before; null for nothing
+     * @param provider that checks the key
      */
-    static Identity loadOrNull(CertificateFiles files, Identity beforeOrNull, Loading loading) {
-        Identity read = pairOrNull(files, loading);
+    static Identity loadOrNull(CertificateFiles files, Identity beforeOrNull, Provider provider, Loading loading) {
+        Identity read = pairOrNull(files, provider, loading);
         Identity pair = read == null ? beforeOrNull : read;
         if (files.ocsp() == null) {
             return pair;
@@ -55,7 +66,7 @@ record Identity(
         return new Identity(files, chain, key, staple, names);
     }
 
-    private static Identity pairOrNull(CertificateFiles files, Loading loading) {
+    private static Identity pairOrNull(CertificateFiles files, Provider provider, Loading loading) {
         char[] password = passwordOrNull(files.passwordFile(), loading);
         List<X509Certificate> certificates =
                 loading.partsOrNull(files.chain(), file -> Chain.certificates(file, password));
@@ -65,7 +76,7 @@ record Identity(
         if (certificates == null || key == null) {
             return null;
         }
-        List<X509Certificate> chain = ChainOrder.chainOf(key, certificates);
+        List<X509Certificate> chain = ChainOrder.chainOf(key, certificates, provider);
         if (chain.isEmpty()) {
             loading.refuse(
                     files.key(),

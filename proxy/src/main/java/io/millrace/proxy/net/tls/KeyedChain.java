@@ -26,14 +26,11 @@ public record KeyedChain(List<X509Certificate> chain, PrivateKey key) {
     /** Whether the certificate has exactly this name, and the key is its own. */
     public boolean isFor(String name) {
         return Chain.names(leaf()).contains(name)
-                && !ChainOrder.chainOf(key, List.of(leaf())).isEmpty();
+                && !ChainOrder.chainOf(key, List.of(leaf()), Provider.JDK).isEmpty();
     }
 
-    /** A context that is released when nothing refers to it any more. */
     ServerContext newContext(String name, ServerTls.Plan plan, @Nullable Trust trust) throws SSLException {
-        ServerContext context = new ServerContext(new Identity(null, chain, key, null, Set.of(name)), plan, trust);
-        context.releaseWhenUnreachable();
-        return context;
+        return new ServerContext(new Identity(null, chain, key, null, Set.of(name)), plan, trust);
     }
 
     @Override

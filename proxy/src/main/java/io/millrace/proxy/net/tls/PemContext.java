@@ -41,7 +41,7 @@ public final class PemContext {
         }
         PrivateKey key = PrivateKeys.read(Files.readAllBytes(keyOrNull == null ? certificateOrNull : keyOrNull), null);
         List<X509Certificate> chain =
-                ChainOrder.chainOf(key, Chain.certificates(Files.readAllBytes(certificateOrNull)));
+                ChainOrder.chainOf(key, Chain.certificates(Files.readAllBytes(certificateOrNull)), Provider.JDK);
         if (chain.isEmpty()) {
             throw new MaterialException("the private key matches no certificate in " + certificateOrNull);
         }

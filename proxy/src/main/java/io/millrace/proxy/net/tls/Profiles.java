@@ -34,6 +34,8 @@ final class Profiles {
     /** @param protocols of ALPN, the preferred first; empty for none */
     static void settle(SslContextBuilder builder, TlsProfile profile, List<String> protocols, Provider provider) {
         builder.sslProvider(provider.netty()).protocols(versions(profile)).ciphers(ciphers(profile));
+        // Netty passes the key through a key store in memory. The default type, PKCS#12, spends 6 ms to encrypt it.
+        builder.keyStoreType("JKS");
         if (!protocols.isEmpty()) {
             builder.applicationProtocolConfig(Alpn.config(protocols));
         }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.TlsProfile;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSslContextOption;
@@ -21,7 +22,8 @@ import javax.net.ssl.SSLException;
 /**
  * One certificate of a listener with all that its handshakes need.
  *
- * <p>Threading: any. Ownership: {@link #release} once, after which engines that were made before still live.
+ * <p>Threading: any. Ownership: its native context is released when this is unreachable, so a worker may use
+ * it while it is replaced. Engines outlive it.
  */
 final class ServerContext {
 
@@ -36,35 +38,60 @@ final class ServerContext {
 
     private final Identity identity;
     private final SslContext context;
-    private final boolean ticketless;
+    private final Settings settings;
+    private final Trust trustOrNull;
 
     /** What goes into handshakes now; null while the authority's answer is not good, and where none is named. */
     private volatile byte[] stapled;
 
+    /** What a context takes from the plan of its listener. */
+    private record Settings(
+            TlsProfile profile, List<String> protocols, Provider provider, boolean tickets, ClientAuth clientAuth) {
+
+        static Settings of(ServerTls.Plan plan, Trust trustOrNull) {
+            TlsConfig config = plan.config();
+            ClientAuth clientAuth = ClientAuth.NONE;
+            if (trustOrNull != null) {
+                clientAuth = config.clientAuth().required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
+            }
+            return new Settings(
+                    config.profile(), plan.protocols(), plan.provider(), config.tickets() != null, clientAuth);
+        }
+    }
+
     /** @param trustOrNull whose clients' certificates are believed; null when none are asked for */
     ServerContext(Identity identity, ServerTls.Plan plan, Trust trustOrNull) throws SSLException {
-        TlsConfig config = plan.config();
-        Provider provider = plan.provider();
         this.identity = identity;
-        this.ticketless = config.tickets() == null && provider == Provider.BORINGSSL;
+        this.settings = Settings.of(plan, trustOrNull);
+        this.trustOrNull = trustOrNull;
+        Provider provider = settings.provider();
         SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain());
-        Profiles.settle(builder, config.profile(), plan.protocols(), provider);
+        Profiles.settle(builder, settings.profile(), settings.protocols(), provider);
         if (trustOrNull == null) {
             builder.trustManager(new NoTrust());
         } else {
             builder.trustManager(trustOrNull.managerFor(provider));
-            builder.clientAuth(config.clientAuth().required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
+            builder.clientAuth(settings.clientAuth());
         }
         if (provider == Provider.BORINGSSL) {
             builder.option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CLIENT_CHAIN_BYTES);
             builder.enableOcsp(identity.stapleOrNull() != null);
         }
-        context = builder.build();
+        SslContext built = builder.build();
+        ServerMaterial.CLEANER.register(this, () -> ReferenceCountUtil.release(built));
+        context = built;
         if (context.sessionContext() instanceof OpenSslServerSessionContext sessions) {
             // A session is kept by its client, or not at all: a table of them would be one more thing to bound.
             sessions.setSessionCacheEnabled(false);
             sessions.setSessionIdContext(SESSION_ID_CONTEXT);
         }
+    }
+
+    /** Whether a new context made of these would be the same as this one. */
+    boolean isMadeOf(Identity other, ServerTls.Plan plan, Trust otherTrustOrNull) {
+        return settings.equals(Settings.of(plan, otherTrustOrNull))
+                && (trustOrNull == null || trustOrNull.isSameAs(otherTrustOrNull))
+                && identity.isSameAs(other);
     }
 
     Identity identity() {
@@ -78,6 +105,7 @@ final class ServerContext {
                     .map(key -> new OpenSslSessionTicketKey(key.name(), key.hmac(), key.aes()))
                     .toArray(OpenSslSessionTicketKey[]::new));
         }
+        Reference.reachabilityFence(this);
     }
 
     /** Ownership: the engine is the caller's, who releases it where it is reference-counted. */
@@ -88,7 +116,7 @@ final class ServerContext {
             if (answer != null) {
                 boring.setOcspResponse(answer);
             }
-            if (ticketless) {
+            if (!settings.tickets()) {
                 SSL.setOptions(boring.sslPointer(), SSL.SSL_OP_NO_TICKET);
             }
         }
@@ -110,15 +138,5 @@ final class ServerContext {
 
     boolean staples() {
         return stapled != null;
-    }
-
-    /** In place of {@link #release}, for a context that workers may look up while it is replaced. */
-    void releaseWhenUnreachable() {
-        SslContext owned = context;
-        ServerMaterial.CLEANER.register(this, () -> ReferenceCountUtil.release(owned));
-    }
-
-    void release() {
-        ReferenceCountUtil.release(context);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,8 +18,7 @@ import javax.net.ssl.SSLException;
 /**
  * What the files of a listener said when they were read: its certificates, ready for handshakes, and whom it trusts.
  *
- * <p>Threading: immutable. Ownership: its contexts live outside the heap; they are released when nobody can reach this any more,
- * so that a worker may use what it has just looked up while another thread puts the next in its place.
+ * <p>Threading: immutable. Its contexts are shared with the next material where nothing has changed for them.
  */
 final class ServerMaterial {
 
@@ -41,16 +41,24 @@ final class ServerMaterial {
         this.lifetimes = List.copyOf(lifetimes);
         this.trust = trust;
         this.stamps = stamps;
-        CLEANER.register(this, new Release(this.contexts));
     }
 
     /**
      * What the files say now; null when they cannot be used, and then {@code loading} has problems.
      *
-     * @param beforeOrNull what they said before, of which stays what cannot be used now, so that one broken file holds up no other; null for
-     *     nothing
+     * @param earlierOrNull the same listener's under the configuration before, whose unchanged contexts are reused
      */
-    static ServerMaterial loadOrNull(ServerTls.Plan plan, ServerMaterial beforeOrNull, Loading loading) {
+    static ServerMaterial loadOrNull(ServerTls.Plan plan, ServerMaterial earlierOrNull, Loading loading) {
+        return loadOrNull(plan, null, earlierOrNull == null ? List.of() : earlierOrNull.contexts, loading);
+    }
+
+    /** Reads the same files again. What cannot be used stays as it was, so that one broken file holds up no other. */
+    ServerMaterial rereadOrNull(ServerTls.Plan plan, Loading loading) {
+        return loadOrNull(plan, this, contexts, loading);
+    }
+
+    private static ServerMaterial loadOrNull(
+            ServerTls.Plan plan, ServerMaterial beforeOrNull, List<ServerContext> reusable, Loading loading) {
         Trust trust = trustOrNull(plan.config().clientAuth(), beforeOrNull, loading);
         List<CertificateFiles> files = plan.config().certificates();
         List<Identity> before = beforeOrNull == null
@@ -58,17 +66,20 @@ final class ServerMaterial {
                 : beforeOrNull.contexts.stream().map(ServerContext::identity).toList();
         List<Identity> identities = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
-            identities.add(Identity.loadOrNull(files.get(i), before.get(i), loading));
+            identities.add(Identity.loadOrNull(files.get(i), before.get(i), plan.provider(), loading));
         }
         if (identities.contains(null) || trust == null && plan.config().clientAuth() != null) {
             return null;
         }
+        Map<CertificateFiles, ServerContext> byFiles = new HashMap<>();
+        reusable.forEach(context -> byFiles.put(context.identity().files(), context));
         List<ServerContext> contexts = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
-            contexts.add(contextOrNull(plan, identities.get(i), before.get(i), trust, loading));
+            ServerContext known = byFiles.get(files.get(i));
+            boolean unchanged = known != null && known.isMadeOf(identities.get(i), plan, trust);
+            contexts.add(unchanged ? known : contextOrNull(plan, identities.get(i), before.get(i), trust, loading));
         }
         if (contexts.contains(null)) {
-            contexts.stream().filter(Objects::nonNull).forEach(ServerContext::release);
             return null;
         }
         judgeStaples(contexts, loading);
@@ -128,12 +139,5 @@ final class ServerMaterial {
     /** How the files looked before they were read. */
     Map<Path, FileStamp> stamps() {
         return stamps;
-    }
-
-    private record Release(List<ServerContext> contexts) implements Runnable {
-        @Override
-        public void run() {
-            contexts.forEach(ServerContext::release);
-        }
     }
 }

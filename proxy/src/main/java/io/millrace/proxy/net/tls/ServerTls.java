@@ -66,7 +66,8 @@ public final class ServerTls {
      *     certificates have not changed
      */
     public static ServerTls loadOrNull(Plan plan, ServerTls beforeOrNull, long nowNanos, Loading loading) {
-        ServerMaterial material = ServerMaterial.loadOrNull(plan, null, loading);
+        ServerMaterial material =
+                ServerMaterial.loadOrNull(plan, beforeOrNull == null ? null : beforeOrNull.material, loading);
         if (material == null) {
             return null;
         }
@@ -309,7 +310,7 @@ public final class ServerTls {
      * <p>Errors: problems in {@code loading}, each of a file whose last good content stays in force.
      */
     void reread(long nowNanos, Loading loading) {
-        ServerMaterial next = ServerMaterial.loadOrNull(plan, material, loading);
+        ServerMaterial next = material.rereadOrNull(plan, loading);
         if (next != null) {
             activate(next, nowNanos, loading);
         }

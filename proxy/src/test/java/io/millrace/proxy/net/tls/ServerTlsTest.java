@@ -355,6 +355,49 @@ class ServerTlsTest {
         }
     }
 
+    @Test
+    void readingTheFilesAgainRebuildsOnlyTheContextsOfThoseThatChanged() {
+        ServerTls tls = load(config(
+                null, home.write("a", Certificates.ecdsa("a.test")), home.write("b", Certificates.ecdsa("b.test"))));
+        Identity unchanged = tls.identities().get(0);
+        X509Bundle renewed = Certificates.ecdsa("b.test");
+        home.write("b", renewed);
+
+        reread(tls);
+
+        assertThat(tls.identities().get(0)).isSameAs(unchanged);
+        assertThat(tls.identities().get(1).leaf()).isEqualTo(renewed.getCertificate());
+    }
+
+    @Test
+    void aReloadKeepsTheContextsOfUnchangedCertificatesUnlessTheSettingsDiffer() {
+        CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
+        ServerTls before = load(config(UnknownNames.REFUSE, TlsProfile.INTERMEDIATE, null, null, files));
+        Identity known = before.identities().get(0);
+        CertificateFiles added = home.write("b", Certificates.ecdsa("b.test"));
+
+        ServerTls more = load(
+                config(UnknownNames.REFUSE, TlsProfile.INTERMEDIATE, null, null, added, files),
+                Provider.BORINGSSL,
+                before);
+        ServerTls modern =
+                load(config(UnknownNames.REFUSE, TlsProfile.MODERN, null, null, files), Provider.BORINGSSL, before);
+
+        assertThat(more.identities().get(1)).isSameAs(known);
+        assertThat(modern.identities().get(0)).isNotSameAs(known);
+    }
+
+    @Test
+    void aReloadRefusesAKeyThatNoLongerMatchesAlthoughItsContextExists() throws Exception {
+        CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
+        ServerTls before = load(config(null, files));
+        Files.writeString(files.key().path(), Certificates.ecdsa("a.test").getPrivateKeyPEM());
+        Loading loading = new Loading();
+
+        assertThat(ServerTls.loadOrNull(before.plan(), before, 0, loading)).isNull();
+        assertThat(loading.problems()).singleElement().asString().contains("is not that of the certificate in");
+    }
+
     private static void reread(ServerTls tls) {
         Loading loading = new Loading();
         tls.reread(0, loading);
