@@ -68,13 +68,6 @@ public final class Registration {
                 .register(registry));
     }
 
-    /** What so many percent of the last minute's latencies did not exceed, to within 1 %: one gauge for each of {@link #PERMILLES}. */
-    public void percentiles(String name, String meaning, Tags tags, Tally tally, Phase phase) {
-        for (int permille : PERMILLES) {
-            gauge(name, meaning, tags.and(percentileTag(permille)), tally, of -> seconds(of, phase, permille));
-        }
-    }
-
     public static Tags percentileTag(int permille) {
         return Tags.of(
                 "percentile",

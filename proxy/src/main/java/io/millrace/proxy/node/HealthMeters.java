@@ -119,25 +119,17 @@ final class HealthMeters {
         });
     }
 
-    void addPool(Registration meters, String pool) {
-        Tags tags = Tags.of("pool", pool);
+    void addPoolColumns(MeterTable<PoolMeters.Row> meters) {
         meters.gauge(
                 "millrace.pool.mode",
                 "Which endpoints serve: 0 available ones, 1 reserve ones, 2 failing ones (panic), 3 none",
-                tags,
-                health,
-                of -> mode(of, pool));
+                row -> mode(health, row.pool()));
         meters.gauge(
-                "millrace.pool.available",
-                "Endpoints available for new traffic",
-                tags,
-                health,
-                of -> available(of, pool));
+                "millrace.pool.available", "Endpoints available for new traffic", row -> available(health, row.pool()));
         meters.histogram(
                 "millrace.pool.failover.seconds",
                 "Time from the first sign of failure until 90% of the traffic had moved",
-                tags,
-                failovers.of(pool),
+                row -> failovers.of(row.pool()),
                 Phase.TOTAL);
     }
 
@@ -155,14 +147,11 @@ final class HealthMeters {
                         .count();
     }
 
-    void addTier(Registration meters, String pool, int tier) {
-        Tags tags = Tags.of("pool", pool, "tier", Integer.toString(tier));
+    void addTierColumns(MeterTable<PoolMeters.Tier> meters) {
         meters.gauge(
                 "millrace.pool.share",
                 "Share of the pool's new traffic that the tier gets, from 0 to 1",
-                tags,
-                health,
-                of -> share(of, pool, tier));
+                row -> share(health, row.pool(), row.tier()));
     }
 
     private static double share(NodeHealth health, String pool, int tier) {

@@ -5,8 +5,6 @@ import static io.millrace.proxy.control.Registration.label;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.control.Registration;
-import io.millrace.proxy.stats.tally.Phase;
-import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.http.Http3Counters;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
@@ -207,65 +205,6 @@ final class ListenerMeters {
                         count));
     }
 
-    /** What has come of all that took a route. */
-    static void addRoute(Registration meters, RouteTallies.Name name, Tally tally, boolean http) {
-        Tags tags = Tags.of("listener", name.listener(), "route", name.route());
-        meters.counter(
-                "millrace.route.received.bytes",
-                "Bytes received from clients; for HTTP, bodies only",
-                tags,
-                tally,
-                Tally::bytesIn);
-        meters.counter(
-                "millrace.route.sent.bytes",
-                "Bytes sent to clients; for HTTP, bodies only",
-                tags,
-                tally,
-                Tally::bytesOut);
-        meters.counter("millrace.route.retries", "Request retries and connect retries", tags, tally, Tally::retries);
-        if (http) {
-            addAnswers(
-                    meters,
-                    "millrace.route.requests",
-                    "Completed requests by the status class sent to the client",
-                    tags,
-                    tally);
-            meters.histogram(
-                    "millrace.route.answer.seconds",
-                    "Time from the end of the request headers to the response headers",
-                    tags,
-                    tally,
-                    Phase.ANSWER);
-            meters.percentiles(
-                    "millrace.route.answer.percentile.seconds",
-                    "Percentiles of the time to response headers, over the last minute",
-                    tags,
-                    tally,
-                    Phase.ANSWER);
-            meters.histogram(
-                    "millrace.route.request.seconds",
-                    "Time from the end of the request headers to the end of the response",
-                    tags,
-                    tally,
-                    Phase.TOTAL);
-            meters.percentiles(
-                    "millrace.route.request.percentile.seconds",
-                    "Percentiles of the time to the end of the response, over the last minute",
-                    tags,
-                    tally,
-                    Phase.TOTAL);
-        } else {
-            meters.histogram(
-                    "millrace.route.connection.seconds", "Duration of layer-4 connections", tags, tally, Phase.TOTAL);
-            meters.percentiles(
-                    "millrace.route.connection.percentile.seconds",
-                    "Percentiles of the duration of layer-4 connections that ended in the last minute",
-                    tags,
-                    tally,
-                    Phase.TOTAL);
-        }
-    }
-
     static void addPolicy(Registration meters, RouteTallies.Name name, PolicyCounter counter) {
         meters.counter(
                 "millrace.policy.actions",
@@ -278,12 +217,5 @@ final class ListenerMeters {
 
     static Tags statusTag(int group) {
         return Tags.of("status", STATUS[group]);
-    }
-
-    private static void addAnswers(Registration meters, String name, String meaning, Tags tags, Tally tally) {
-        for (int digit = 0; digit < Tally.GROUPS; digit++) {
-            int group = digit;
-            meters.counter(name, meaning, tags.and(statusTag(digit)), tally, of -> of.answers(group));
-        }
     }
 }

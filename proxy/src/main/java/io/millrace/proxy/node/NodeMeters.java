@@ -4,10 +4,8 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.healthcheck.name.NameCounters;
-import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
-import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.decision.NodeDecisions;
@@ -38,6 +36,8 @@ final class NodeMeters {
     private final NodeHealth decided;
     private final HealthMeters health;
     private final EndpointMetrics endpoints;
+    private final PoolMeters pools;
+    private final RouteMetrics routes;
     private final HostNames hostNames;
     private final CertificateWatch certificates;
     private final Map<Object, List<Meter>> metersOf = new HashMap<>();
@@ -47,6 +47,8 @@ final class NodeMeters {
         this.decided = health;
         this.health = new HealthMeters(health);
         this.endpoints = new EndpointMetrics(registry, this.health);
+        this.pools = new PoolMeters(registry, this.health);
+        this.routes = new RouteMetrics(registry);
         this.hostNames = hostNames;
         this.certificates = certificates;
     }
@@ -77,19 +79,16 @@ final class NodeMeters {
                 .map(Listener::bandwidthGroupOrNull)
                 .filter(Objects::nonNull)
                 .forEach(group -> want(wanted, group, meters -> BandwidthMetrics.add(meters, group)));
-        snapshot.told().tallies().byName().forEach((name, tally) -> {
-            boolean http = listeners.get(name.listener()).protocol().speaksHttp();
-            wanted.put(
-                    new RouteOf(new Identity(tally), http),
-                    meters -> ListenerMeters.addRoute(meters, name, tally, http));
-        });
+        routes.update(
+                snapshot.told().tallies(),
+                listener -> listeners.get(listener).protocol().speaksHttp());
         snapshot.told()
                 .tallies()
                 .scopes()
                 .forEach((name, scope) -> scope.counters()
                         .forEach(counter ->
                                 want(wanted, counter, meters -> ListenerMeters.addPolicy(meters, name, counter))));
-        snapshot.pools().all().forEach(pool -> wantPool(wanted, pool));
+        pools.update(snapshot.pools().all());
         endpoints.update(snapshot.pools().all());
         sessions.forEach((pool, tables) ->
                 tables.forEach(table -> want(wanted, table, meters -> addSessions(meters, pool, table))));
@@ -102,18 +101,6 @@ final class NodeMeters {
             return gone;
         });
         wanted.forEach((key, add) -> metersOf.computeIfAbsent(key, unseen -> registered(add)));
-    }
-
-    private void wantPool(Map<Object, Consumer<Registration>> wanted, Pool pool) {
-        want(wanted, pool.counters(), meters -> {
-            PoolMeters.add(meters, pool.name(), pool.counters());
-            health.addPool(meters, pool.name());
-        });
-        pool.plan().members().stream()
-                .map(MemberPlan::tier)
-                .distinct()
-                .forEach(tier ->
-                        wanted.put(new TierOf(pool.name(), tier), meters -> health.addTier(meters, pool.name(), tier)));
     }
 
     /** Registers what the features have before the first configuration is active. */
@@ -236,11 +223,6 @@ final class NodeMeters {
     }
 
     private record AlarmNamed(String name) {}
-
-    private record TierOf(String pool, int tier) {}
-
-    /** A route has other meters when its listener speaks another protocol. */
-    private record RouteOf(Identity tally, boolean http) {}
 
     /** A key by identity: two counters are never the same thing because they stand at the same values. */
     private record Identity(Object counted) {
