@@ -48,10 +48,17 @@ public final class Keywords {
             return null;
         }
         String folded = fold(text);
-        return keywords.stream()
-                .filter(keyword -> spellings(keyword).map(Keywords::fold).anyMatch(folded::equals))
-                .findFirst()
-                .orElse(null);
+        for (String keyword : keywords) {
+            if (fold(keyword).equals(folded)) {
+                return keyword;
+            }
+            for (String synonym : SYNONYMS.getOrDefault(keyword, List.of())) {
+                if (fold(synonym).equals(folded)) {
+                    return keyword;
+                }
+            }
+        }
+        return null;
     }
 
     /** Whether {@code text} spells {@code keyword}. */

@@ -160,7 +160,9 @@ public record MatchConfig(
         List<String> conditions = new ArrayList<>(methods);
         headers.forEach(header -> conditions.add(header.name()));
         query.forEach(parameter -> conditions.add("?" + parameter.name()));
-        Stream.ofNullable(scheme).map(Scheme::word).forEach(conditions::add);
+        if (scheme != null) {
+            conditions.add(scheme.word());
+        }
         if (!sources.isEmpty()) {
             conditions.add("source");
         }

@@ -180,7 +180,8 @@ public final class MatchSpec {
     }
 
     private static <T> List<T> values(Values match, Key<List<Located<T>>> key) {
-        return match.items(key).stream().map(Located::value).toList();
+        List<Located<T>> items = match.items(key);
+        return items.isEmpty() ? List.of() : items.stream().map(Located::value).toList();
     }
 
     /** Whether no part of a match was refused, so that it can be built. */
@@ -215,7 +216,7 @@ public final class MatchSpec {
         if (text.startsWith("[") && IpLiteral.parseOrNull(text.substring(1, text.length() - 1)) == null) {
             throw new Refused("not an IPv6 address", HOST_EXPECTED);
         }
-        return text.replaceFirst("\\.$", "").toLowerCase(Locale.ROOT);
+        return (text.endsWith(".") ? text.substring(0, text.length() - 1) : text).toLowerCase(Locale.ROOT);
     }
 
     private static String path(String text) throws Refused {

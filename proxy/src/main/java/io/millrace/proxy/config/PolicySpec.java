@@ -79,6 +79,9 @@ public final class PolicySpec {
                 byType.put(type, config);
             }
         }
+        if (byType.isEmpty() && types.stream().allMatch(type -> owner.of(type.key()) == null)) {
+            return Policies.NONE;
+        }
         return new Policies(byType, pools(types, owner).map(Located::value).collect(Collectors.toSet()));
     }
 
@@ -102,12 +105,11 @@ public final class PolicySpec {
     }
 
     private static Stream<Located<String>> pools(List<PolicyKey<?, ?>> types, Values owner) {
-        return types.stream().flatMap(type -> pools(type, owner).stream());
+        return types.stream().filter(type -> owner.of(type.key()) != null).flatMap(type -> pools(type, owner).stream());
     }
 
     private static <V> List<Located<String>> pools(PolicyKey<V, ?> type, Values owner) {
-        V value = owner.of(type.key());
-        return value == null ? List.of() : type.pools(value);
+        return type.pools(owner.of(type.key()));
     }
 
     static void checkListener(Values listener, Reading reading) {

@@ -72,7 +72,8 @@ final class RoutePrecedence {
     /** An entry of another route that takes all requests of {@code entry} with these conditions, if there is one. */
     @Nullable
     RouteEntry shadow(RouteEntry entry, RouteConditions conditions) {
-        List<String> paths = probes(entry);
+        // Only expressions are compared with these.
+        List<String> paths = regexes.isEmpty() ? List.of() : probes(entry);
         for (RouteEntry earlier : entry.regex() == null ? byPath.getOrDefault(entry.path(), List.of()) : regexes) {
             if (earlier.equals(entry) || !budget.tryTake(1)) {
                 break;

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a route path that ends in {@code /*} or {@code /**} as the prefix before it.
@@ -24,12 +26,19 @@ final class WildcardPaths {
 
     /** The routes of one listener, in the same order, with wildcards replaced by prefixes. */
     static List<RouteConfig> resolve(List<RouteConfig> routes, boolean fileOrder) {
+        if (routes.stream().flatMap(route -> route.match().paths().stream()).noneMatch(WildcardPaths::hasAsterisk)) {
+            return routes;
+        }
         Iterator<MatchConfig> resolved = resolveMatches(
                         routes.stream().map(RouteConfig::match).toList(), fileOrder)
                 .iterator();
         List<RouteConfig> result = new ArrayList<>();
         routes.forEach(route -> result.add(route.withMatch(resolved.next())));
         return List.copyOf(result);
+    }
+
+    private static boolean hasAsterisk(@Nullable String path) {
+        return path != null && path.contains("*");
     }
 
     static MatchConfig resolveAll(MatchConfig match) {
@@ -66,6 +75,13 @@ final class WildcardPaths {
 
     /** Warns of each prefix in the routes of one listener that keeps an asterisk as a literal character. */
     static void warn(List<Located<Values>> routes, boolean fileOrder, Reading reading) {
+        if (routes.stream()
+                .map(route -> route.value().of(RouteSpec.MATCH))
+                .filter(Objects::nonNull)
+                .flatMap(match -> match.items(MatchSpec.PATH).stream())
+                .noneMatch(path -> hasAsterisk(path.value()))) {
+            return;
+        }
         List<Values> readable = routes.stream()
                 .map(route -> route.value().of(RouteSpec.MATCH))
                 .filter(MatchSpec::isReadable)

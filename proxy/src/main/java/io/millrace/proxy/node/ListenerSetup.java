@@ -72,7 +72,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
                 ? new ServerNames(RouteTables.of(
                         listener,
                         route -> route(
-                                route.label(), route.pool(), told.tallies().of(listener, route))))
+                                route.label(), route.pool(), told.tallies().of(listener, route.label()))))
                 : null;
     }
 

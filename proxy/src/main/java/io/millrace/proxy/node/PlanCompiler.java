@@ -27,12 +27,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles the routes of one HTTP listener into plans. Policies that add to a route's are compiled once and shared. */
 @NullMarked
 final class PlanCompiler {
+
+    private static final Map<Phase, List<PolicyKey<?, ?>>> TYPES_BY_PHASE =
+            PolicySpec.TYPES.stream().collect(Collectors.groupingBy(PolicyKey::phase));
 
     private final ListenerConfig listener;
     private final Pools pools;
@@ -67,12 +71,13 @@ final class PlanCompiler {
     }
 
     RoutePlan compile(RouteConfig route) {
-        PolicyContext context = context(route, tallies.scope(listener, route));
+        String label = route.label();
+        PolicyContext context = context(route, tallies.scope(listener, label));
         PlanBuilder plan = compile(EnumSet.allOf(Phase.class), route.policies(), context);
         if (route.pool() != null) {
             plan.action(new Forward(pools.named(route.pool())));
         }
-        return plan.build(route.label(), tallies.of(listener, route));
+        return plan.build(label, tallies.of(listener, label));
     }
 
     /** The plan for requests that match no route or cannot be parsed. */
@@ -93,9 +98,7 @@ final class PlanCompiler {
             if (phase == Phase.RESPONSE && NodeQuic.serves(listener)) {
                 plan.filterResponses(new AltSvc());
             }
-            List<PolicyKey<?, ?>> types = PolicySpec.TYPES.stream()
-                    .filter(type -> type.phase() == phase)
-                    .toList();
+            List<PolicyKey<?, ?>> types = TYPES_BY_PHASE.getOrDefault(phase, List.of());
             types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));
             types.forEach(type -> addOwn((PolicyType<?, ?>) type, route, context, plan));
             if (phase == Phase.GUARD) {

@@ -3,10 +3,10 @@ package io.millrace.proxy.node;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,14 +34,17 @@ record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scopes) {
         Map<Name, Tally> next = new LinkedHashMap<>();
         Map<Name, PolicyScope> nextScopes = new LinkedHashMap<>();
         for (ListenerConfig listener : config.listeners()) {
-            listener.routes().forEach(route -> keep(next, new Name(listener.name(), route.label())));
+            List<Name> routes = listener.routes().stream()
+                    .map(route -> new Name(listener.name(), route.label()))
+                    .toList();
+            routes.forEach(route -> keep(next, route));
             if (listener.pool() != null && listener.protocol() != Protocol.UDP) {
                 keep(next, new Name(listener.name(), ANY));
             }
             if (listener.protocol().speaksHttp()) {
                 keep(next, new Name(listener.name(), UNROUTED));
                 keepScope(nextScopes, new Name(listener.name(), WHOLE_LISTENER));
-                listener.routes().forEach(route -> keepScope(nextScopes, new Name(listener.name(), route.label())));
+                routes.forEach(route -> keepScope(nextScopes, route));
             }
         }
         return new RouteTallies(next, nextScopes);
@@ -61,12 +64,12 @@ record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scopes) {
         return scopes.get(new Name(listener.name(), WHOLE_LISTENER));
     }
 
-    PolicyScope scope(ListenerConfig listener, RouteConfig route) {
-        return scopes.get(new Name(listener.name(), route.label()));
+    PolicyScope scope(ListenerConfig listener, String route) {
+        return scopes.get(new Name(listener.name(), route));
     }
 
-    Tally of(ListenerConfig listener, RouteConfig route) {
-        return byName.get(new Name(listener.name(), route.label()));
+    Tally of(ListenerConfig listener, String route) {
+        return byName.get(new Name(listener.name(), route));
     }
 
     Tally ofOrNull(String listener, String route) {
