@@ -70,12 +70,17 @@ public final class Checker {
     /** A probe that starts later than this after it was due had to wait for room. */
     private static final long PUNCTUAL_NANOS = 2 * OwnTime.LONGEST_STEP_NANOS;
 
+    /** The longest pause of the ticks. A stall that lies within a pause delays nothing, and is not counted. */
+    private static final long LONGEST_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final Logger LOG = LoggerFactory.getLogger(Checker.class);
 
     /*
      * One tick every 10 ms does everything that is due: first it ends the probes whose time is up, which makes room, then it
      * starts the probes that are due. There is no timer per probe or per check, only two heaps: `starts` holds each check at
      * the instant of its next probe, `deadlines` (in Flights) each probe under way at the end of its timeout.
+     *
+     * While no probe is under way, the ticks pause until the next start. Whatever can bring a start forward calls `wake` first.
      */
     private final EventLoop loop;
     private final LongSupplier nanoClock;
@@ -88,6 +93,7 @@ public final class Checker {
     private Map<Check, CheckRun> runs = new HashMap<>();
     private double startsPerTick;
     private ScheduledFuture<?> ticking;
+    private boolean idle;
 
     /**
      * A checker without checks.
@@ -117,6 +123,7 @@ public final class Checker {
      */
     public void apply(Map<Check, Health> wanted) {
         assert loop.inEventLoop();
+        wake();
         if (ticking == null) {
             time.resume(nanoClock.getAsLong());
         }
@@ -142,6 +149,7 @@ public final class Checker {
         assert loop.inEventLoop();
         CheckRun run = runs.get(check);
         if (run != null && run.tryStartEarly()) {
+            wake();
             starts.set(run, time.nanos() + rank);
         }
     }
@@ -151,6 +159,7 @@ public final class Checker {
         assert loop.inEventLoop();
         CheckRun run = runs.get(check);
         if (run != null) {
+            wake();
             end(run);
             CheckRun next = begin(check, Health.UNKNOWN);
             runs.put(check, next);
@@ -172,6 +181,7 @@ public final class Checker {
         if (run != null) {
             long nowNanos = lookAtClock();
             if (run.suspect(time.nanos(), nowNanos)) {
+                wake();
                 plan(run);
             }
         }
@@ -189,6 +199,7 @@ public final class Checker {
         if (run != null
                 && run.verdict().health() == Health.DOWN
                 && !run.verdict().inQuestion()) {
+            wake();
             lookAtClock();
             run.hurry(time.nanos());
             plan(run);
@@ -200,6 +211,7 @@ public final class Checker {
         assert loop.inEventLoop();
         CheckRun run = runs.get(check);
         if (run != null) {
+            wake();
             run.repeatAtFastInterval();
             plan(run);
         }
@@ -245,19 +257,52 @@ public final class Checker {
             ticking.cancel(false);
             ticking = null;
         } else if (!runs.isEmpty() && ticking == null) {
-            // With a fixed delay, not rate: a stall must not be followed by the ticks that were missed, all in one
-            // turn.
-            ticking = loop.scheduleWithFixedDelay(
-                    this::tick, OwnTime.TICK_NANOS, OwnTime.TICK_NANOS, TimeUnit.NANOSECONDS);
+            tickAfter(OwnTime.TICK_NANOS);
         }
+    }
+
+    /** The old ticks end last, so that they go on if this fails. */
+    private void tickAfter(long delayNanos) {
+        ScheduledFuture<?> old = ticking;
+        // With a fixed delay, not rate: a stall must not be followed by the ticks that were missed, all in one turn.
+        ticking = loop.scheduleWithFixedDelay(this::tick, delayNanos, OwnTime.TICK_NANOS, TimeUnit.NANOSECONDS);
+        if (old != null) {
+            old.cancel(false);
+        }
+    }
+
+    /** Pauses the ticks if that saves at least one. Call it right after a look at the clock. */
+    private void idleIfPossible() {
+        long delayNanos = Math.min(starts.nanosUntilFirst(time.nanos()), LONGEST_IDLE_NANOS);
+        if (ticking != null && flights.isEmpty() && delayNanos >= 2 * OwnTime.TICK_NANOS) {
+            tickAfter(delayNanos);
+            time.idle(delayNanos - OwnTime.TICK_NANOS);
+            idle = true;
+        }
+    }
+
+    /** Ends a pause of the ticks, and brings own time up to date. */
+    private void wake() {
+        if (idle) {
+            lookAtClock();
+            tickAfter(0);
+            endIdle();
+        }
+    }
+
+    private void endIdle() {
+        time.idle(0);
+        idle = false;
     }
 
     /** Nothing may end the ticks: an error of a moment, such as want of memory or threads, would end all probing for good. */
     private void tick() {
         try {
             long nowNanos = lookAtClock();
+            endIdle();
             flights.tick();
             startDue(nowNanos);
+            idleIfPossible();
         } catch (Throwable e) {
             LOG.error("a tick of the health checks failed", e);
         }

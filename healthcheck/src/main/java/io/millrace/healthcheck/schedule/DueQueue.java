@@ -51,6 +51,11 @@ final class DueQueue<T extends Due> {
         }
     }
 
+    /** The time until the earliest item is due, negative if it is overdue; {@link Long#MAX_VALUE} without items. */
+    long nanosUntilFirst(long nowNanos) {
+        return size == 0 ? Long.MAX_VALUE : heap[0].atNanos - nowNanos;
+    }
+
     /** Takes out the earliest item when it is due by {@code nowNanos}. */
     T pollOrNull(long nowNanos) {
         if (size == 0 || heap[0].atNanos - nowNanos > 0) {

@@ -52,6 +52,10 @@ final class Flights {
         return deadlines.size() >= most;
     }
 
+    boolean isEmpty() {
+        return deadlines.size() == 0;
+    }
+
     void start(CheckRun run, long nowNanos) {
         Flight flight = new Flight(run, nowNanos, time, landed);
         flight.attempt(attempt(run.check(), flight));

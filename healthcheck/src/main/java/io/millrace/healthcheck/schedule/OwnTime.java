@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threading: the health thread. Time: instants of a monotonic clock in nanoseconds come in; own time begins at 0 and never
  * goes back, whatever the clock does.
- * <br>Limits: between two looks at the clock at most {@link #LONGEST_STEP_NANOS} pass.
+ * <br>Limits: between two looks at the clock at most {@link #LONGEST_STEP_NANOS} pass, besides {@link #idle} time.
  */
 final class OwnTime {
 
@@ -24,6 +24,7 @@ final class OwnTime {
 
     private long clockNanos;
     private long ranNanos;
+    private long idleNanos;
     private long missedNanos;
     private long stalls;
     private long longestStallNanos;
@@ -37,13 +38,22 @@ final class OwnTime {
         clockNanos = nowNanos;
     }
 
+    /** Announces that the ticks pause for this long from the last look at the clock. Such time counts in full. */
+    void idle(long nanos) {
+        idleNanos = nanos;
+    }
+
     /** Looks at the clock. */
     void advance(long nowNanos) {
-        long stepNanos = nowNanos - clockNanos;
+        long passedNanos = nowNanos - clockNanos;
         clockNanos = nowNanos;
-        if (stepNanos <= 0) {
+        if (passedNanos <= 0) {
             return;
         }
+        long idledNanos = Math.min(passedNanos, idleNanos);
+        idleNanos -= idledNanos;
+        ranNanos += idledNanos;
+        long stepNanos = passedNanos - idledNanos;
         ranNanos += Math.min(stepNanos, LONGEST_STEP_NANOS);
         missedNanos += Math.max(0, stepNanos - LONGEST_STEP_NANOS);
         if (stepNanos >= STALL_NANOS) {

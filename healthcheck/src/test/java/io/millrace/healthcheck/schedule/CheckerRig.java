@@ -30,6 +30,7 @@ final class CheckerRig {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final long originNanos;
     private long clockNanos;
+    int clockReads;
     boolean failAtResults;
     Runnable afterChange = () -> {};
 
@@ -41,7 +42,12 @@ final class CheckerRig {
         this.originNanos = originNanos;
         this.clockNanos = originNanos;
         channel.freezeTime();
-        checker = new Checker(channel.eventLoop(), targets, () -> clockNanos, seed, mostInFlight, listener());
+        checker = new Checker(channel.eventLoop(), targets, this::readClock, seed, mostInFlight, listener());
+    }
+
+    private long readClock() {
+        clockReads++;
+        return clockNanos;
     }
 
     private Checker.Listener listener() {
