@@ -15,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class BinaryResponseGuard extends ChannelInboundHandlerAdapter {
 
+    static final ProbeResult FAILURE =
+            ProbeResult.failed(Layer.L7, Reason.MALFORMED, "binary data instead of a status line");
+
     private final StreamAttempt attempt;
     private boolean checked;
 
@@ -22,14 +25,17 @@ final class BinaryResponseGuard extends ChannelInboundHandlerAdapter {
         this.attempt = attempt;
     }
 
+    static boolean isBinary(int firstByte) {
+        return firstByte < ' ' && firstByte != '\r' && firstByte != '\n';
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!checked && message instanceof ByteBuf bytes && bytes.isReadable()) {
             checked = true;
-            int first = bytes.getUnsignedByte(bytes.readerIndex());
-            if (first < ' ' && first != '\r' && first != '\n') {
+            if (isBinary(bytes.getUnsignedByte(bytes.readerIndex()))) {
                 bytes.release();
-                attempt.end(ProbeResult.failed(Layer.L7, Reason.MALFORMED, "binary data instead of a status line"));
+                attempt.end(FAILURE);
                 return;
             }
         }

@@ -35,12 +35,12 @@ final class HttpAnswer extends ChannelInboundHandlerAdapter {
     private static final int NOT_FOUND = 404;
 
     private final Probe.Http probe;
-    private final StreamAttempt attempt;
+    private final ProbeOutcome attempt;
     private int interim;
     private boolean inInterim;
     private BodyMatch body;
 
-    HttpAnswer(Probe.Http probe, StreamAttempt attempt) {
+    HttpAnswer(Probe.Http probe, ProbeOutcome attempt) {
         this.probe = probe;
         this.attempt = attempt;
     }
@@ -111,7 +111,7 @@ final class HttpAnswer extends ChannelInboundHandlerAdapter {
         } else {
             body = BodyMatch.of(probe);
             if (body == null) {
-                attempt.pass();
+                attempt.end(ProbeResult.passed(Layer.L7));
             }
         }
     }
@@ -137,7 +137,7 @@ final class HttpAnswer extends ChannelInboundHandlerAdapter {
         if (body.append(content.content()) || content instanceof LastHttpContent) {
             String refusal = body.refusalOrNull();
             if (refusal == null) {
-                attempt.pass();
+                attempt.end(ProbeResult.passed(Layer.L7));
             } else {
                 fail(Reason.BODY, refusal);
             }

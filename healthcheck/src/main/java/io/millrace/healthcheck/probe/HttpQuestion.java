@@ -2,6 +2,8 @@ package io.millrace.healthcheck.probe;
 
 import io.millrace.healthcheck.probe.Probe.Field;
 import io.millrace.healthcheck.verdict.ProbeResult.Layer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -13,6 +15,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /**
@@ -33,6 +36,8 @@ final class HttpQuestion implements Question {
     /** The name of the asker, and nothing of its version or machine. */
     static final String USER_AGENT = "millrace-probe";
 
+    private static final int CRLF = '\r' << 8 | '\n';
+
     private static final Set<String> METHODS_WITH_CONTENT = Set.of("POST", "PUT", "PATCH");
 
     private final Probe.Http probe;
@@ -50,19 +55,41 @@ final class HttpQuestion implements Question {
         }
         attempt.reached(Layer.L7);
         ChannelPipeline pipeline = attempt.pipeline();
-        pipeline.addLast(new BinaryResponseGuard(attempt), codec(), new HttpAnswer(probe, attempt));
+        pipeline.addLast(
+                new BinaryResponseGuard(attempt),
+                new HttpClientCodec(decoderConfig(), false, false),
+                new HttpAnswer(probe, attempt));
         pipeline.writeAndFlush(request);
         attempt.listen();
     }
 
-    private static HttpClientCodec codec() {
+    static HttpDecoderConfig decoderConfig() {
         // Check scripts often end their lines with a bare LF. A probe forwards nothing and never reuses its connection.
-        HttpDecoderConfig config = new HttpDecoderConfig()
+        return new HttpDecoderConfig()
                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEAD_BYTES)
                 .setMaxChunkSize(MAX_CHUNK_BYTES)
                 .setStrictLineParsing(false);
-        return new HttpClientCodec(config, false, false);
+    }
+
+    /** The request as Netty's encoder writes it, for a path that begins with a slash. */
+    byte[] encode(Target target) {
+        FullHttpRequest request = request(target);
+        ByteBuf bytes = Unpooled.buffer();
+        try {
+            bytes.writeCharSequence(
+                    request.method().name() + " " + request.uri() + " HTTP/1.1", StandardCharsets.UTF_8);
+            bytes.writeShort(CRLF);
+            request.headers().iteratorCharSequence().forEachRemaining(header -> {
+                ByteBufUtil.writeAscii(bytes, header.getKey());
+                bytes.writeByte(':').writeByte(' ');
+                ByteBufUtil.writeAscii(bytes, header.getValue());
+                bytes.writeShort(CRLF);
+            });
+            return ByteBufUtil.getBytes(bytes.writeShort(CRLF));
+        } finally {
+            bytes.release();
+        }
     }
 
     private FullHttpRequest request(Target target) {

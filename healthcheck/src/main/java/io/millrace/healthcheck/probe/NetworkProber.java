@@ -23,6 +23,7 @@ public final class NetworkProber implements Prober {
     private static final int MAX_WAITING_FOR_TLS = 4096;
 
     private final Wire wire;
+    private final ProbeSockets plainSockets;
     private final CommandRunner commands = CommandAttempt.newRunner();
     private final Pings pings = new Pings();
     private final ExecutorService tlsThreads =
@@ -30,6 +31,12 @@ public final class NetworkProber implements Prober {
     private final TlsContexts tlsContexts;
 
     public NetworkProber(Wire wire) {
+        this(wire, null);
+    }
+
+    /** @param plainSockets for plain TCP and HTTP/1.1 checks, on the loop of {@code wire}; null to use channels for those too */
+    public NetworkProber(Wire wire, ProbeSockets plainSockets) {
+        this.plainSockets = plainSockets;
         this.wire = wire;
         tlsContexts = new TlsContexts(wire.loop(), tlsThreads);
     }
@@ -38,6 +45,9 @@ public final class NetworkProber implements Prober {
     public Attempt start(Probe probe, Target target, Attempt.Listener listener) {
         if (target.fallback() != null) {
             return new FallbackAttempt(this, probe, target, target.fallback(), listener).start();
+        }
+        if (plainSockets != null && PlainAttempt.supports(probe, target)) {
+            return new PlainAttempt(probe, target, listener).start(plainSockets, wire.loop());
         }
         if (probe instanceof Probe.Tcp) {
             return stream(target, StreamAttempt::pass, listener);

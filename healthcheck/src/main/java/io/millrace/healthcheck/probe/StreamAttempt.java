@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
  * this side: 300,000 sockets for 10,000 targets at an interval of 2 s. The target loses nothing by it: the probe has
  * all it wanted. HAProxy ends its TCP checks in the same way.
  */
-final class StreamAttempt extends ChannelInboundHandlerAdapter implements Attempt, ChannelFutureListener {
+final class StreamAttempt extends ChannelInboundHandlerAdapter implements Attempt, ProbeOutcome, ChannelFutureListener {
 
     /** A full head and the 64 KiB of body that count, three times over for chunk sizes, TLS records and interim answers. */
     static final int MAX_BYTES = 256 * 1024;
@@ -177,12 +177,13 @@ final class StreamAttempt extends ChannelInboundHandlerAdapter implements Attemp
         return target;
     }
 
-    boolean isEnded() {
+    @Override
+    public boolean isEnded() {
         return state == State.ENDED;
     }
 
-    /** The end, with a result. No effect on an attempt that has ended. */
-    void end(ProbeResult result) {
+    @Override
+    public void end(ProbeResult result) {
         if (state == State.ENDED) {
             return;
         }

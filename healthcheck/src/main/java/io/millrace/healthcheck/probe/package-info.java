@@ -7,6 +7,7 @@
  *
  * <p>Entry type: {@link io.millrace.healthcheck.probe.NetworkProber}. Inside, {@code StreamAttempt} asks over TCP whatever its
  * {@code Question} is; {@code UdpAttempt}, {@code IcmpAttempt} and {@code CommandAttempt} are the other ways.
+ * {@code PlainAttempt} runs plain TCP and HTTP/1.1 checks without a channel, if the program supplies {@code ProbeSockets}.
  *
  * <p>Threading: the event loop of the {@link io.millrace.healthcheck.probe.Wire}. What blocks it or keeps it for long (TLS
  * computations, pings, programs) runs on a few daemon threads and comes back to the loop.

@@ -81,7 +81,9 @@ public record ProbeResult(Outcome outcome, Layer layer, Reason reason, String de
         if (detail.length() > MAX_DETAIL) {
             detail = detail.substring(0, MAX_DETAIL);
         }
-        detail = UNPRINTABLE.matcher(detail).replaceAll("?");
+        if (!detail.isEmpty()) {
+            detail = UNPRINTABLE.matcher(detail).replaceAll("?");
+        }
     }
 
     public static ProbeResult passed(Layer layer) {

@@ -9,6 +9,8 @@ import io.millrace.healthcheck.probe.Wire;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.SideLoop;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.net.socket.EpollProbeSockets;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -39,7 +41,8 @@ final class SystemNetwork implements HealthNetwork {
         loop = new SideLoop("millrace-health", transport);
         wire = new Wire(
                 loop.loop(), transport::newProbeChannel, transport::newDatagramChannel, EpollDomainSocketChannel::new);
-        prober = new NetworkProber(wire);
+        prober = new NetworkProber(
+                wire, transport == Transport.EPOLL ? new EpollProbeSockets((IoEventLoop) loop.loop()) : null);
     }
 
     @Override
