@@ -1,6 +1,6 @@
 # Millrace with many health checks, at the default interval of 2 s.
 # Words between @ are filled in by the harness.
-node: { transport: @TRANSPORT@ }
+node: { @NODE@ }
 listeners:
 @IF_TCP_CHECKS@  - { name: tcp, bind: "127.0.0.1:@TCP_CHECKS@", protocol: tcp, pool: backend }
 @IF_HTTP_CHECKS@  - { name: http, bind: "127.0.0.1:@HTTP_CHECKS@", protocol: http, pool: backend }

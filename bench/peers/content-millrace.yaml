@@ -1,6 +1,6 @@
 # Millrace under the content workloads, on default settings. It has one worker because it is pinned to one core.
 # Words between @ are filled in by the harness.
-node: { transport: @TRANSPORT@ }
+node: { @NODE@ }
 listeners:
   - name: static
     bind: 127.0.0.1:@STATIC@

@@ -1,6 +1,6 @@
 # Millrace in the comparison: one worker, health checks and meters on, the same X-Forwarded-For as the peers.
 # Words between @ are filled in by the harness.
-node: { name: bench, workers: 1, transport: @TRANSPORT@ }
+node: { name: bench, workers: 1, @NODE@ }
 limits: { connections: 9400 }
 listeners:
   - name: http

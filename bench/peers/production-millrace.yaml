@@ -1,6 +1,6 @@
 # Millrace under the production workload, on default settings. It has one worker because it is pinned to one core.
 # Words between @ are filled in by the harness.
-node: { transport: @TRANSPORT@ }
+node: { @NODE@ }
 listeners:
   - name: http
     bind: 127.0.0.1:@PRODUCTION@

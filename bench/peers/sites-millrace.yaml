@@ -1,6 +1,6 @@
 # Millrace with many sites, each with a certificate, five routes and a pool.
 # Words between @ are filled in by the harness.
-node: { transport: @TRANSPORT@ }
+node: { @NODE@ }
 listeners:
   - name: sites
     bind: 127.0.0.1:@SITES@

@@ -31,7 +31,12 @@ public final class CompareMain implements Callable<Integer> {
             "millrace, haproxy, nginx, current, haproxy-current, nginx-current, nginx-h3, "
                     + "caddy, traefik, varnish, undertow, vertx, reactor-netty";
 
-    @Option(names = "--studies", split = ",", paramLabel = "NAME", description = "What to measure; --list shows all.")
+    @Option(
+            names = "--studies",
+            split = ",",
+            paramLabel = "NAME",
+            description = "What to measure or report; --list shows all. Sets: production, production-latency, content,"
+                    + " minimal.")
     private List<String> studies = Studies.names();
 
     @Option(
@@ -54,8 +59,11 @@ public final class CompareMain implements Callable<Integer> {
     @Mixin
     private final LabOptions place = new LabOptions();
 
-    @Option(names = "--from", paramLabel = "FILE", description = "Measure nothing; report the runs of this file.")
-    private Path from;
+    @Option(
+            names = "--from",
+            paramLabel = "FILE",
+            description = "Measure nothing; report the runs of this file; may be repeated.")
+    private List<Path> from = new ArrayList<>();
 
     @Option(
             names = "--results",
@@ -106,10 +114,22 @@ public final class CompareMain implements Callable<Integer> {
             Studies.all().forEach(study -> out.println(study.name() + ": " + study.title()));
             return CommandLine.ExitCode.OK;
         }
-        Path file = from != null ? from : results != null ? results : newFile();
-        List<Run> runs = from != null ? new ResultFile(from).read() : measure(new ResultFile(file));
+        Path file = !from.isEmpty() ? from.get(0) : results != null ? results : newFile();
+        List<Run> runs = from.isEmpty() ? measure(new ResultFile(file)) : stored();
         report(out, runs, file);
         return CommandLine.ExitCode.OK;
+    }
+
+    private List<Run> stored() {
+        List<String> wanted = Studies.named(studies).stream().map(Study::name).toList();
+        List<Run> runs = from.stream()
+                .flatMap(file -> new ResultFile(file).read().stream())
+                .filter(run -> wanted.contains(run.study()))
+                .toList();
+        if (runs.isEmpty()) {
+            throw new CannotCompare("--from: no run of these studies in " + from);
+        }
+        return runs;
     }
 
     private Path newFile() {

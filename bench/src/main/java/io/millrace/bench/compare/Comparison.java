@@ -1,7 +1,6 @@
 package io.millrace.bench.compare;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +68,7 @@ final class Comparison {
                 }
             }
             wanted.forEach(study -> warmUp(study, servers));
-            wanted.forEach(study -> study.prepare(lab, peers(study, servers), progress));
+            wanted.forEach(study -> prepare(study, servers));
             for (int round = 1; round <= lab.settings().rounds(); round++) {
                 for (Study.OnRunning study : wanted) {
                     measure(study, servers, round);
@@ -90,23 +89,26 @@ final class Comparison {
         });
     }
 
-    private static List<Server> peers(Study study, Map<Contender, Server> servers) {
-        List<Server> peers = new ArrayList<>();
-        servers.forEach((contender, server) -> {
-            if (contender.side() == Contender.Side.PEER && study.suits(contender)) {
-                peers.add(server);
-            }
+    private void prepare(Study.OnRunning study, Map<Contender, Server> servers) {
+        servers.keySet().stream().filter(study::suits).findFirst().ifPresent(first -> {
+            study.prepare(lab, servers.get(first), progress);
+            lab.discardLogs(first);
         });
-        return peers;
     }
 
     private void measure(Study.OnRunning study, Map<Contender, Server> servers, int round) {
         servers.forEach((contender, server) -> {
-            if (study.suits(contender)) {
-                double loadAverage = Machine.loadAverage();
-                record(study, contender, round, study.measure(lab, server), loadAverage);
-                lab.discardLogs(contender);
+            if (!study.suits(contender)) {
+                return;
             }
+            if (contender.side() != Contender.Side.OURS && study.isTooSlow(server)) {
+                progress.accept(
+                        "round " + round + ", " + study.name() + ", " + contender.name() + ": too slow, left out");
+                return;
+            }
+            double loadAverage = Machine.loadAverage();
+            record(study, contender, round, study.measure(lab, server), loadAverage);
+            lab.discardLogs(contender);
         });
     }
 

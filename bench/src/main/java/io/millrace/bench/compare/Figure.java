@@ -18,6 +18,7 @@ enum Figure {
     P99_MICROS("p99Micros", "p99 us", false, 0),
     P999_MICROS("p999Micros", "p99.9 us", false, 0),
     MAX_MICROS("maxMicros", "max us", false, 0),
+    LATE_P99_MICROS("lateP99Micros", "sent late, p99 us", false, 0),
     BYTES_PER_CONNECTION("bytesPerConnection", "bytes per connection", false, 0),
     HEAP_BYTES_PER_CONNECTION("heapBytesPerConnection", "of them live heap", false, 0),
     CONNECTIONS("connections", "connections", true, 0),

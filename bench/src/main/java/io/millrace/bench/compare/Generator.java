@@ -29,6 +29,9 @@ record Generator(int core) {
     private static final List<String> FLAGS_FROM_24 = List.of(
             "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED", "-Dio.netty.noUnsafe=false");
 
+    /** The optimizing compiler would take the generator's core for tens of milliseconds, which would count as latency. */
+    private static final List<String> STEADY_FLAGS = List.of("-XX:TieredStopAtLevel=1");
+
     private static final int FEATURE_OF_MORE_FLAGS = 24;
 
     private static final Map<String, Figure> FIGURES = Map.of(
@@ -36,22 +39,23 @@ record Generator(int core) {
             "p99Micros", Figure.P99_MICROS,
             "p999Micros", Figure.P999_MICROS,
             "maxMicros", Figure.MAX_MICROS,
+            "lateP99Micros", Figure.LATE_P99_MICROS,
             "rateAsked", Figure.RATE_ASKED);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** As fast as that traffic goes, each next request when an answer is complete. */
     Load closedLoop(Traffic traffic, int port, int seconds) {
-        return run(traffic, port, seconds, List.of("--closed"));
+        return run(traffic, port, seconds, List.of(), List.of("--closed"));
     }
 
     /** At a fixed rate, whatever the proxy does. */
     Load fixedRate(Traffic traffic, int port, int seconds, int perSecond) {
-        return run(traffic, port, seconds, List.of("--rate", Integer.toString(perSecond)));
+        return run(traffic, port, seconds, STEADY_FLAGS, List.of("--rate", Integer.toString(perSecond)));
     }
 
-    private Load run(Traffic traffic, int port, int seconds, List<String> pace) {
-        List<String> command = command(traffic, port, seconds);
+    private Load run(Traffic traffic, int port, int seconds, List<String> flags, List<String> pace) {
+        List<String> command = command(traffic, port, seconds, flags);
         command.addAll(pace);
         command.addAll(List.of("--warmup", Integer.toString(WARMUP_SECONDS)));
         return parse(Commands.output(seconds + WARMUP_SECONDS + 30L, command));
@@ -59,15 +63,16 @@ record Generator(int core) {
 
     /** The command of a process that opens those connections, has one request answered on each, and keeps them until its input ends. */
     List<String> holding(Traffic traffic, int port, int atMostSeconds) {
-        List<String> command = command(traffic, port, atMostSeconds);
+        List<String> command = command(traffic, port, atMostSeconds, List.of());
         command.add("--hold");
         return command;
     }
 
-    private List<String> command(Traffic traffic, int port, int seconds) {
+    private List<String> command(Traffic traffic, int port, int seconds, List<String> flags) {
         String java = ProcessHandle.current().info().command().orElse("java");
         List<String> command = new ArrayList<>(List.of(java));
         command.addAll(FLAGS);
+        command.addAll(flags);
         if (Runtime.version().feature() >= FEATURE_OF_MORE_FLAGS) {
             command.addAll(FLAGS_FROM_24);
         }

@@ -1,35 +1,26 @@
 package io.millrace.bench.compare;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * How long requests take at a fixed rate: 70 % of what the slower one of the peers can do, so that the proxies have the same work and none is
- * at its end; less where that would keep the processor of generator and backend busy for more than 70 % of the time, since the wait for
- * that one would be most of what is measured.
+ * How long requests take at a share of the {@link PeakRate}. All proxies get the same rate; one that is far too slow for it is left out.
  *
  * <p>Why: a closed loop sends less while a proxy stalls, and so hides the stall.
- *
- * @param kind what the load generator calls the traffic
  */
 final class Latency implements Study.OnRunning {
-    private static final double SHARE_OF_SATURATION = 0.7;
-    private static final int SATURATION_SECONDS = 5;
-    private static final int BRIEF_SECONDS = 2;
-
     private final String name;
     private final String title;
-    private final Door door;
-    private final String kind;
+    private final PeakRate peak;
+    private final int percent;
     private int perSecond;
 
-    Latency(String name, String title, Door door, String kind) {
+    Latency(String name, String title, PeakRate peak, int percent) {
         this.name = name;
         this.title = title;
-        this.door = door;
-        this.kind = kind;
+        this.peak = peak;
+        this.percent = percent;
     }
 
     @Override
@@ -44,7 +35,7 @@ final class Latency implements Study.OnRunning {
 
     @Override
     public Door door() {
-        return door;
+        return peak.door();
     }
 
     @Override
@@ -54,6 +45,7 @@ final class Latency implements Study.OnRunning {
                 Figure.P999_MICROS,
                 Figure.P50_MICROS,
                 Figure.MAX_MICROS,
+                Figure.LATE_P99_MICROS,
                 Figure.RATE_ASKED,
                 Figure.PER_SECOND,
                 Figure.HELD,
@@ -66,68 +58,34 @@ final class Latency implements Study.OnRunning {
 
     @Override
     public List<Figure> compared() {
-        return List.of(Figure.P99_MICROS, Figure.P999_MICROS);
+        return List.of(Figure.P50_MICROS, Figure.P99_MICROS, Figure.P999_MICROS);
     }
 
     @Override
     public void warmUp(Lab lab, Contender contender, Server server) {
-        int seconds = lab.settings().warmupSecondsOf(contender);
-        new Generator(lab.loadCore()).closedLoop(traffic(lab), server.port(door), seconds);
+        peak.warmUp(lab, server, lab.settings().warmupSecondsOf(contender));
     }
 
     @Override
-    public void prepare(Lab lab, List<Server> peers, Consumer<String> progress) {
+    public void prepare(Lab lab, Server first, Consumer<String> progress) {
         perSecond = lab.settings().rate();
         if (perSecond == 0) {
-            Peak slowest = peers.stream()
-                    .map(peer -> peak(lab, peer))
-                    .min(Comparator.comparingDouble(Peak::perSecond))
-                    .orElseThrow(() -> new CannotCompare(name + ": no peer to take the rate from (expected: --rate)"));
-            int wanted = (int) (SHARE_OF_SATURATION * slowest.perSecond());
-            int bearable = (int) (SHARE_OF_SATURATION / loadSeconds(lab, slowest.peer(), wanted));
-            perSecond = Math.min(wanted, bearable);
-            progress.accept(chosen(slowest, wanted));
+            int most = peak.perSecond(lab, first);
+            perSecond = Math.max(1, most * percent / 100);
+            progress.accept(String.format(
+                    Locale.ROOT,
+                    "%s: %,d requests a second, %d %% of the %,d that %s holds",
+                    name,
+                    perSecond,
+                    percent,
+                    most,
+                    first.name()));
         }
     }
 
-    /** What a peer does in a closed loop. */
-    private record Peak(Server peer, double perSecond) {}
-
-    private Peak peak(Lab lab, Server peer) {
-        Load load = new Generator(lab.loadCore()).closedLoop(traffic(lab), peer.port(door), SATURATION_SECONDS);
-        return new Peak(peer, load.completed() / load.seconds());
-    }
-
-    private String chosen(Peak slowest, int wanted) {
-        String share = String.format(
-                Locale.ROOT,
-                "%s: %,d requests per second; 70 %% of what %s can do are %,d",
-                name,
-                perSecond,
-                slowest.peer().name(),
-                wanted);
-        return perSecond == wanted ? share : share + ", more than generator and backend can bear on their processor";
-    }
-
-    /** Processor time of generator and backend for one request. What starting a generator takes is in both runs, and so in neither's difference. */
-    private double loadSeconds(Lab lab, Server server, int rate) {
-        double start = Proc.coreSeconds(lab.loadCore());
-        long fewer = answered(lab, server, BRIEF_SECONDS, rate);
-        double middle = Proc.coreSeconds(lab.loadCore());
-        long more = answered(lab, server, BRIEF_SECONDS + SATURATION_SECONDS, rate);
-        double end = Proc.coreSeconds(lab.loadCore());
-        return Math.max(0, end - middle - (middle - start)) / Math.max(1, more - fewer);
-    }
-
-    private long answered(Lab lab, Server server, int seconds, int rate) {
-        return new Generator(lab.loadCore())
-                .fixedRate(traffic(lab), server.port(door), seconds, rate)
-                .answeredInAll();
-    }
-
-    private Traffic traffic(Lab lab) {
-        Traffic traffic = Traffic.of(kind, lab.settings().connections());
-        return door == Door.PRODUCTION ? traffic.sending(BrowserRequest.varied()) : traffic;
+    @Override
+    public boolean isTooSlow(Server peer) {
+        return !peak.mayReach(peer, perSecond);
     }
 
     @Override
@@ -135,7 +93,8 @@ final class Latency implements Study.OnRunning {
         CpuTime before = Proc.cpuTime(server.pid());
         double machineBefore = Proc.machineSeconds();
         Load load = new Generator(lab.loadCore())
-                .fixedRate(traffic(lab), server.port(door), lab.settings().seconds(), perSecond);
+                .fixedRate(
+                        peak.traffic(lab), server.port(door()), lab.settings().seconds(), perSecond);
         double machine = Proc.machineSeconds() - machineBefore;
         CpuTime used = Proc.cpuTime(server.pid()).minus(before);
         return Measured.of(load, used, machine, Proc.residentBytes(server.pid()));

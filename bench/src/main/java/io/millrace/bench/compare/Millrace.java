@@ -17,27 +17,32 @@ import java.util.Set;
  * @param java a java command or a JDK folder, empty for what {@code bin/millrace} finds
  * @param flags options for {@code MILLRACE_JVM_OPTS}, empty for none
  * @param transport as in its configuration
+ * @param node further keys of {@code node} as in a YAML flow mapping, empty for none
  */
-record Millrace(String name, Path tree, String java, String flags, String transport) implements Contender {
+record Millrace(String name, Path tree, String java, String flags, String transport, String node) implements Contender {
 
     private static final int PREPARE_SECONDS = 300;
 
     /** That of a source tree, as it runs when nothing is said; the transport is named all the same, so that it is on record. */
     static Millrace of(String name, Path tree) {
         return new Millrace(
-                name, tree, "", "", Transport.choose().transport().name().toLowerCase(Locale.ROOT));
+                name, tree, "", "", Transport.choose().transport().name().toLowerCase(Locale.ROOT), "");
     }
 
     Millrace with(String jvmFlags) {
-        return new Millrace(name, tree, java, jvmFlags, transport);
+        return new Millrace(name, tree, java, jvmFlags, transport, node);
     }
 
     Millrace onJava(String javaOrJdk) {
-        return new Millrace(name, tree, javaOrJdk, flags, transport);
+        return new Millrace(name, tree, javaOrJdk, flags, transport, node);
     }
 
     Millrace onTransport(String other) {
-        return new Millrace(name, tree, java, flags, other);
+        return new Millrace(name, tree, java, flags, other, node);
+    }
+
+    Millrace withNode(String keys) {
+        return new Millrace(name, tree, java, flags, transport, keys);
     }
 
     @Override
@@ -80,7 +85,11 @@ record Millrace(String name, Path tree, String java, String flags, String transp
     public String version() {
         String commit = Commands.firstLine(tree, "unknown", "git", "rev-parse", "--short", "HEAD");
         String changed = Commands.firstLine(tree, "", "git", "status", "--porcelain", "--untracked-files=no");
-        return "Millrace " + commit + (changed.isEmpty() ? "" : " with changes") + " (" + transport + ")";
+        return "Millrace " + commit + (changed.isEmpty() ? "" : " with changes") + " (" + transportAndNode() + ")";
+    }
+
+    private String transportAndNode() {
+        return node.isEmpty() ? transport : transport + ", " + node;
     }
 
     /** Builds the class archive, as an installation has one. */
@@ -101,7 +110,8 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (!java.isEmpty()) {
             environment.put("MILLRACE_JAVA", java);
         }
-        Map<String, String> own = Map.of("TRANSPORT", transport, "IF_POLICIES", Template.onlyIf(hasPolicies()));
+        Map<String, String> own =
+                Map.of("NODE", "transport: " + transportAndNode(), "IF_POLICIES", Template.onlyIf(hasPolicies()));
         Path file = lab.fill(group, "millrace.yaml", name, backendPort, own);
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
         return lab.launchProxy(name, command, environment, Door.select(doors(), group));

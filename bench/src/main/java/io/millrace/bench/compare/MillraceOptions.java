@@ -33,6 +33,13 @@ final class MillraceOptions {
             description = "Millrace of this tree on another transport: epoll, io_uring, nio; may be repeated.")
     private Map<String, String> transports = new LinkedHashMap<>();
 
+    @Option(
+            names = "--node",
+            paramLabel = "NAME=KEYS",
+            description =
+                    "Millrace of this tree with further keys of node, such as 'batch-events: false'; may be repeated.")
+    private Map<String, String> nodes = new LinkedHashMap<>();
+
     /** Millrace of a tree, first, and the variants that were asked for. */
     List<Contender> contenders(Path tree) {
         List<Contender> ours = new ArrayList<>(List.of(Millrace.of("millrace", tree)));
@@ -41,6 +48,7 @@ final class MillraceOptions {
         jvmOptions.forEach((name, flags) -> ours.add(Millrace.of(name, tree).with(flags)));
         jdks.forEach((name, jdk) -> ours.add(Millrace.of(name, tree).onJava(jdk)));
         transports.forEach((name, transport) -> ours.add(Millrace.of(name, tree).onTransport(transport)));
+        nodes.forEach((name, keys) -> ours.add(Millrace.of(name, tree).withNode(keys)));
         return ours;
     }
 }

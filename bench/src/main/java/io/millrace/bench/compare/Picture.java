@@ -1,114 +1,156 @@
 package io.millrace.bench.compare;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * A picture of the first figure of every study as SVG: horizontal bars, longer is better, and a line where the best peer stands.
+ * The first figure of every study as SVG: a panel for each study, with a labelled bar for each contender and Millrace's
+ * ratio to the best peer.
  *
  * <p>Why: written by hand, as a charting library wants fonts and a windowing system's classes for a few rectangles.
  */
 final class Picture {
-    private static final int WIDTH = 900;
-    /** Where the bars begin. */
-    static final int LEFT = 290;
+    private static final int COLUMNS = 3;
+    private static final int MARGIN = 16;
+    private static final int PANEL_WIDTH = 300;
+    private static final int WIDTH = COLUMNS * PANEL_WIDTH + MARGIN;
+    private static final int LABEL_WIDTH = 92;
+    private static final int LONGEST_BAR = 132;
+    private static final int BAR_HEIGHT = 12;
+    private static final int LINE = 16;
 
-    private static final int BAR_HEIGHT = 16;
-    private static final int BAR_STEP = 20;
-    private static final int GROUP_GAP = 20;
-    private static final int TOP = 72;
-    private static final int BOTTOM = 16;
-    private static final int VALUE_WIDTH = 150;
+    private static final String INK = "#222222";
+    private static final String FAINT = "#666666";
+    private static final String OURS = "#0b6e99";
+    private static final String BEST_PEER = "#6b757d";
+    private static final String OTHER_PEER = "#c3c9ce";
 
-    /** Bars that would be longer are cut here; their values tell. */
-    private static final double LONGEST = 2;
-
-    private static final List<String> COLOURS =
-            List.of("#0b6e99", "#b0b7bd", "#7f8a93", "#e0a458", "#c97b63", "#8e9aaf", "#6a994e", "#bc6c25");
+    /** The program, and the first two numbers of its version. */
+    private static final Pattern RELEASE = Pattern.compile("([A-Za-z]+)\\D*(\\d+\\.\\d+)");
 
     private final List<Study> studies;
     private final Summary summary;
-    private final List<String> contenders;
+    private final List<String> parts = new ArrayList<>();
 
     /** Studies that no peer took part in are left out, since there is nothing to compare with. */
     Picture(List<Study> studies, Summary summary) {
         this.summary = summary;
-        this.contenders = summary.contenders();
         this.studies = studies.stream()
-                .filter(study -> Double.isFinite(
-                        summary.bestPeer(study.name(), study.figures().get(0))))
+                .filter(study -> Double.isFinite(summary.bestPeer(study.name(), figure(study))))
                 .toList();
     }
 
     /** The whole document. */
     String svg() {
-        List<String> parts = new ArrayList<>();
-        int y = TOP;
-        for (Study study : studies) {
-            int end = group(study, y, parts);
-            y = end + GROUP_GAP;
+        parts.clear();
+        int y = LINE / 2;
+        for (List<Study> section : sections()) {
+            Figure figure = figure(section.get(0));
+            y += LINE;
+            String unit = figure == Figure.PER_CPU_SECOND ? "Requests per CPU second of the proxy" : figure.title();
+            parts.add(text(
+                    MARGIN,
+                    y,
+                    unit + (figure.moreIsBetter() ? ": longer" : ": shorter")
+                            + " is better. Each panel has its own scale.",
+                    FAINT,
+                    "normal"));
+            for (int first = 0; first < section.size(); first += COLUMNS) {
+                y = row(section.subList(first, Math.min(section.size(), first + COLUMNS)), y + 2 * LINE);
+            }
+            y += LINE;
         }
-        int height = y - GROUP_GAP + BOTTOM;
-        parts.add(0, frame(height));
-        parts.add(line(x(1), TOP - 8, x(1), height - BOTTOM));
-        parts.add("</svg>\n");
-        return String.join("\n", parts);
-    }
-
-    private String frame(int height) {
-        StringBuilder frame = new StringBuilder(String.format(
+        return String.format(
                 Locale.ROOT,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %1$d %2$d\" width=\"%1$d\" height=\"%2$d\""
-                        + " font-family=\"sans-serif\" font-size=\"12\">%n<rect width=\"%1$d\" height=\"%2$d\" fill=\"#ffffff\"/>%n",
+                        + " font-family=\"Helvetica, Arial, sans-serif\" font-size=\"12\">%n%3$s%n%4$s%n</svg>%n",
                 WIDTH,
-                height));
-        frame.append(text(16, 24, "start", "Millrace beside its peers: longer is better", "#222222", "bold"));
-        int x = 16;
-        for (String contender : contenders) {
-            frame.append('\n').append(rect(x, 38, 12, 12, colour(contender)));
-            frame.append('\n').append(text(x + 17, 48, "start", contender, "#222222", "normal"));
-            x += 40 + 7 * contender.length();
-        }
-        frame.append('\n').append(text(x(1), TOP - 12, "middle", "best peer", "#666666", "normal"));
-        return frame.toString();
+                y,
+                rect(0, 0, WIDTH, y, "#ffffff"),
+                String.join("\n", parts));
     }
 
-    private int group(Study study, int top, List<String> parts) {
-        Figure figure = study.figures().get(0);
-        List<String> present = contenders.stream()
-                .filter(each -> !Double.isNaN(summary.median(study.name(), each, figure)))
+    /** The studies, grouped by their figure. */
+    private Collection<List<Study>> sections() {
+        return studies.stream()
+                .collect(Collectors.groupingBy(Picture::figure, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    /** Draws panels side by side and returns the last baseline of the tallest. */
+    private int row(List<Study> row, int top) {
+        int bottom = top;
+        for (int column = 0; column < row.size(); column++) {
+            bottom = Math.max(bottom, panel(row.get(column), MARGIN + column * PANEL_WIDTH, top));
+        }
+        return bottom;
+    }
+
+    private int panel(Study study, int x, int top) {
+        Figure figure = figure(study);
+        Map<String, Double> medians = new LinkedHashMap<>();
+        summary.contenders().forEach(each -> medians.put(each, summary.median(study.name(), each, figure)));
+        medians.values().removeIf(median -> median.isNaN());
+        double most = medians.values().stream().max(Double::compare).orElseThrow();
+        List<String> ours = summary.contenders(Contender.Side.OURS);
+        Comparator<String> byMedian = Comparator.comparing(medians::get);
+        List<String> order = medians.keySet().stream()
+                .sorted(Comparator.comparing((String each) -> !ours.contains(each))
+                        .thenComparing(figure.moreIsBetter() ? byMedian.reversed() : byMedian))
                 .toList();
-        int middle = top + present.size() * BAR_STEP / 2;
-        parts.add(text(LEFT - 12, middle - 3, "end", study.title(), "#222222", "bold"));
-        parts.add(text(LEFT - 12, middle + 12, "end", figure.title(), "#666666", "normal"));
+
+        parts.add(text(x, top, study.title(), INK, "bold"));
         int y = top;
-        for (String contender : present) {
-            parts.add(bar(study, figure, contender, y));
-            y += BAR_STEP;
+        double ratio = ours.isEmpty()
+                ? Double.NaN
+                : summary.ratio(study.name(), ours.get(0), figure).median();
+        if (Double.isFinite(ratio)) {
+            y += LINE;
+            parts.add(text(x, y, String.format(Locale.ROOT, "%.2f times the best peer", ratio), OURS, "normal"));
+        }
+        y += LINE / 4;
+        for (String contender : order) {
+            y += LINE;
+            double median = medians.get(contender);
+            int length = Math.max(1, (int) Math.round(LONGEST_BAR * median / most));
+            String colour = ours.contains(contender)
+                    ? OURS
+                    : median == summary.bestPeer(study.name(), figure) ? BEST_PEER : OTHER_PEER;
+            parts.add(text(x, y, label(contender), INK, "normal"));
+            parts.add(rect(x + LABEL_WIDTH, y - BAR_HEIGHT + 2, length, BAR_HEIGHT, colour));
+            parts.add(text(x + LABEL_WIDTH + length + 5, y, figure.text(median), INK, "normal"));
         }
         return y;
     }
 
-    private String bar(Study study, Figure figure, String contender, int y) {
-        double advantage = summary.advantage(study.name(), contender, figure);
-        int end = x(Math.min(LONGEST, Math.max(0.01, Double.isFinite(advantage) ? advantage : LONGEST)));
-        String value = figure.text(summary.median(study.name(), contender, figure))
-                + String.format(
-                        Locale.ROOT,
-                        "  (%.2fx)",
-                        summary.ratio(study.name(), contender, figure).median());
-        return rect(LEFT, y, end - LEFT, BAR_HEIGHT, colour(contender))
-                + "\n"
-                + text(WIDTH - 16, y + BAR_HEIGHT - 4, "end", value, "#222222", "normal");
+    private static Figure figure(Study study) {
+        return study.figures().get(0);
     }
 
-    private String colour(String contender) {
-        return COLOURS.get(contenders.indexOf(contender) % COLOURS.size());
+    /** A peer's release, such as "HAProxy 3.0", unless another contender has the same; otherwise its name. */
+    private String label(String contender) {
+        String release = release(contender);
+        long same = summary.contenders().stream()
+                .map(this::release)
+                .filter(release::equals)
+                .count();
+        return contender.equals("millrace") ? "Millrace" : same == 1 ? release : contender;
     }
 
-    private static int x(double advantage) {
-        return LEFT + (int) Math.round((WIDTH - LEFT - VALUE_WIDTH) * advantage / LONGEST);
+    private String release(String contender) {
+        Run run = summary.firstRun(contender);
+        Matcher release = RELEASE.matcher(run.version());
+        return run.side() == Contender.Side.PEER && release.find()
+                ? release.group(1) + " " + release.group(2)
+                : contender;
     }
 
     private static String rect(int x, int y, int width, int height, String fill) {
@@ -122,23 +164,12 @@ final class Picture {
                 fill);
     }
 
-    private static String line(int x1, int y1, int x2, int y2) {
+    private static String text(int x, int y, String text, String fill, String weight) {
         return String.format(
                 Locale.ROOT,
-                "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"#444444\" stroke-dasharray=\"4 3\"/>",
-                x1,
-                y1,
-                x2,
-                y2);
-    }
-
-    private static String text(int x, int y, String anchor, String text, String fill, String weight) {
-        return String.format(
-                Locale.ROOT,
-                "<text x=\"%d\" y=\"%d\" text-anchor=\"%s\" fill=\"%s\" font-weight=\"%s\">%s</text>",
+                "<text x=\"%d\" y=\"%d\" fill=\"%s\" font-weight=\"%s\">%s</text>",
                 x,
                 y,
-                anchor,
                 fill,
                 weight,
                 text.replace("&", "&amp;").replace("<", "&lt;"));

@@ -48,11 +48,6 @@ public final class Proc {
         return busySeconds(read("/proc/stat"), "cpu");
     }
 
-    /** The time for which one processor has been busy so far. */
-    static double coreSeconds(int core) {
-        return busySeconds(read("/proc/stat"), "cpu" + core);
-    }
-
     /** Busy time out of the text of {@code /proc/stat}, of the line that begins with {@code name}. */
     static double busySeconds(String stat, String name) {
         String[] fields = stat.lines()

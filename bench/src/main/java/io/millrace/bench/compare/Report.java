@@ -30,10 +30,7 @@ final class Report {
         Run first = summary.runs().get(0);
         StringBuilder text = new StringBuilder(first.at().substring(0, 10) + ", " + first.machine() + ".\n");
         for (String contender : summary.contenders()) {
-            Run run = summary.runs().stream()
-                    .filter(each -> each.contender().equals(contender))
-                    .findFirst()
-                    .orElseThrow();
+            Run run = summary.firstRun(contender);
             String java = run.java().isEmpty() ? "" : " on Java " + run.java();
             text.append("- ")
                     .append(contender)
@@ -48,8 +45,9 @@ final class Report {
         return text
                 + String.format(
                         Locale.ROOT,
-                        "%nMedians of %d rounds; %s. Load average of the machine before a run: at most %.1f.%n"
-                                + "Ratios are medians of the rounds' ratios, from six rounds on with their 95 %% confidence interval.%n",
+                        "%nMedians of %d rounds; %s. Load average of the machine before a run: at most %.1f.%nRatios"
+                                + " are medians of the rounds' ratios, from six rounds on with their 95 %% confidence"
+                                + " interval.%n",
                         rounds,
                         settings(),
                         busiest);
@@ -83,7 +81,7 @@ final class Report {
         return table.toString();
     }
 
-    /** One row for each contender with all figures of a study, the ratio to each peer, and the runs with errors or a rate that was not held. */
+    /** One row for each contender with all figures of a study, the ratios to each variant and peer, and the runs with errors or a rate that was not held. */
     String detail(Study study) {
         List<String> header = new ArrayList<>(List.of(study.title()));
         study.figures().forEach(figure -> header.add(figure.title()));
@@ -98,13 +96,12 @@ final class Report {
             table.row(row);
         }
         StringBuilder text = new StringBuilder(table.toString());
-        Figure first = study.figures().get(0);
-        for (String ours : summary.contenders(Contender.Side.OURS)) {
-            for (String peer : summary.contenders(Contender.Side.PEER)) {
-                PairedRatio ratio = summary.ratio(study.name(), ours, peer, first);
-                if (Double.isFinite(ratio.median())) {
-                    text.append(ours + " / " + peer + ": " + ratio.text() + "\n");
-                }
+        List<String> ours = summary.contenders(Contender.Side.OURS);
+        for (int index = 0; index < ours.size(); index++) {
+            List<String> others = new ArrayList<>(ours.subList(index + 1, ours.size()));
+            others.addAll(summary.contenders(Contender.Side.PEER));
+            for (String other : others) {
+                text.append(ratios(study, ours.get(index), other));
             }
         }
         summary.errors(study.name())
@@ -112,6 +109,18 @@ final class Report {
         summary.missedRates(study.name())
                 .forEach(run -> text.append("Rate not held by ").append(run).append('\n'));
         return text.toString();
+    }
+
+    /** A line with the ratio of each compared figure; empty unless both took part. */
+    private String ratios(Study study, String ours, String other) {
+        List<String> ratios = new ArrayList<>();
+        for (Figure figure : study.compared()) {
+            PairedRatio ratio = summary.ratio(study.name(), ours, other, figure);
+            if (Double.isFinite(ratio.median())) {
+                ratios.add((study.compared().size() > 1 ? figure.title() + " " : "") + ratio.text());
+            }
+        }
+        return ratios.isEmpty() ? "" : ours + " / " + other + ": " + String.join("; ", ratios) + "\n";
     }
 
     private static String cell(Figure figure, double value) {

@@ -7,7 +7,7 @@ package io.millrace.bench.compare;
  * @param seconds length of one run
  * @param warmupSeconds load before the first run, for each JVM and study; other programs get a tenth
  * @param connections connections of the load generator
- * @param rate requests per second of the study at a fixed rate, 0 for 70 % of what the slower peer can do
+ * @param rate requests per second of the studies at a fixed rate, 0 for each study's share of the peak rate
  * @param idleConnections how many connections the study of idle ones opens
  * @param pauseSeconds length of the run that counts pauses
  * @param accessLogs whether every proxy writes an access log

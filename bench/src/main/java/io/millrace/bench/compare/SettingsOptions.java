@@ -18,7 +18,7 @@ final class SettingsOptions {
 
     @Option(
             names = "--rate",
-            description = "Requests per second at a fixed rate; 0 for 70 %% of the slower peer's most.")
+            description = "Requests per second at a fixed rate; 0 for the study's share of the peak rate.")
     private int rate;
 
     @Option(names = "--idle-connections", description = "Connections of the study of idle ones.")

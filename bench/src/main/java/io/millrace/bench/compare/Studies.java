@@ -1,11 +1,14 @@
 package io.millrace.bench.compare;
 
 import java.util.List;
+import java.util.Map;
 
 /** Everything that can be measured, in the order of the tables. Another workload is one entry more. */
 final class Studies {
     private static final ProductionStudy PRODUCTION_H2 =
             new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false);
+
+    private static final PeakRate PRODUCTION_PEAK = new PeakRate(Door.PRODUCTION);
 
     private static final List<Study> ALL = List.of(
             new ProductionStudy("production-http1", "Production, HTTP/1.1", ProductionStudy.HTTP1, false),
@@ -14,7 +17,9 @@ final class Studies {
             new ProductionStudy("varied-http1", "Varied requests, HTTP/1.1", ProductionStudy.HTTP1, true),
             new ProductionStudy("varied-tls", "Varied requests, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, true),
             new ProductionStudy("varied-h2", "Varied requests, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, true),
-            new Latency("production-latency", "Varied requests at a fixed rate", Door.PRODUCTION, "http1"),
+            new Latency("latency-30", "Varied requests at 30 % of the peak rate", PRODUCTION_PEAK, 30),
+            new Latency("latency-60", "Varied requests at 60 % of the peak rate", PRODUCTION_PEAK, 60),
+            new Latency("latency-90", "Varied requests at 90 % of the peak rate", PRODUCTION_PEAK, 90),
             new Http3Study("production-h3", "Production, HTTP/3"),
             new ContentStudy("static-8k-http1", "Static file of 8 KB, HTTP/1.1", Door.STATIC, "8k"),
             new ContentStudy("static-8k-h2", "Static file of 8 KB, HTTP/2 over TLS", Door.STATIC_TLS, "8k"),
@@ -49,7 +54,7 @@ final class Studies {
             new ClosedLoop("h2", "HTTP/2, 16 connections of 32 streams", Door.H2, "http2", false, 16, 32),
             new ClosedLoop("tls-keep-alive", "TLS, HTTP/1.1, keep-alive", Door.TLS, "http1", true, 64, 1),
             new ClosedLoop("tls-handshakes", "TLS, handshake per request", Door.TLS, "http1-close", true, 16, 1),
-            new Latency("http-latency", "HTTP/1.1 at a fixed rate", Door.HTTP, "http1"),
+            new Latency("http-latency", "HTTP/1.1 at a fixed rate", new PeakRate(Door.HTTP), 60),
             new MemoryStudy("idle-memory", "idle connection", MemoryStudy.Holding.IDLE, Integer.MAX_VALUE),
             new MemoryStudy(
                     "idle-tls-memory", "idle connection over TLS", MemoryStudy.Holding.IDLE_TLS, Integer.MAX_VALUE),
@@ -62,7 +67,34 @@ final class Studies {
             new WarmUpStudy("warm-up", "start to full speed, HTTP/2 over TLS", PRODUCTION_H2),
             new Pauses("pauses", "pauses at 20,000 req/s"));
 
+    /** Names that stand for several studies. */
+    private static final Map<String, List<String>> SETS = Map.of(
+            "production",
+            List.of(
+                    "production-http1",
+                    "production-tls",
+                    "production-h2",
+                    "varied-http1",
+                    "varied-tls",
+                    "varied-h2",
+                    "production-h3"),
+            "production-latency",
+            List.of("latency-30", "latency-60", "latency-90"),
+            "content",
+            namesOf(Door.Group.CONTENT),
+            "minimal",
+            namesOf(Door.Group.MINIMAL));
+
     private Studies() {}
+
+    /** The studies of requests per CPU second in a group. */
+    private static List<String> namesOf(Door.Group group) {
+        return ALL.stream()
+                .filter(study ->
+                        study instanceof RequestsPerCpuSecond && study.door().group() == group)
+                .map(Study::name)
+                .toList();
+    }
 
     static List<Study> all() {
         return ALL;
@@ -72,8 +104,11 @@ final class Studies {
         return ALL.stream().map(Study::name).toList();
     }
 
-    /** The studies of those names, in their own order. Errors: {@link CannotCompare} for a name that is none. */
-    static List<Study> named(List<String> names) {
+    /** The studies of those names or sets, in their own order. Errors: {@link CannotCompare} for a name that is none. */
+    static List<Study> named(List<String> namesOrSets) {
+        List<String> names = namesOrSets.stream()
+                .flatMap(name -> SETS.getOrDefault(name, List.of(name)).stream())
+                .toList();
         names.stream().filter(name -> !names().contains(name)).findFirst().ifPresent(unknown -> {
             throw new CannotCompare("--studies: \"" + unknown + "\" (expected: " + String.join(", ", names()) + ")");
         });

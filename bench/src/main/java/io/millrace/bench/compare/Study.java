@@ -34,7 +34,12 @@ sealed interface Study permits Study.OnRunning, Study.OnFresh {
         void warmUp(Lab lab, Contender contender, Server server);
 
         /** What must be known before the first run, once all are warm; {@code progress} takes words on what was chosen. */
-        default void prepare(Lab lab, List<Server> peers, Consumer<String> progress) {}
+        default void prepare(Lab lab, Server first, Consumer<String> progress) {}
+
+        /** True for a peer that the warm-up has shown to be too slow to take part. */
+        default boolean isTooSlow(Server peer) {
+            return false;
+        }
 
         Measured measure(Lab lab, Server server);
     }

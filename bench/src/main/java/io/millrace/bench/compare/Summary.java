@@ -22,6 +22,13 @@ record Summary(List<Run> runs) {
                 .toList();
     }
 
+    Run firstRun(String contender) {
+        return runs.stream()
+                .filter(run -> run.contender().equals(contender))
+                .findFirst()
+                .orElseThrow();
+    }
+
     boolean has(String study) {
         return runs.stream().anyMatch(run -> run.study().equals(study));
     }
@@ -85,12 +92,6 @@ record Summary(List<Run> runs) {
         return PairedRatio.of(IntStream.range(0, Math.min(own.length, peer.length))
                 .mapToDouble(round -> own[round] / peer[round])
                 .toArray());
-    }
-
-    /** The ratio the way round that makes more better, for pictures. */
-    double advantage(String study, String contender, Figure figure) {
-        double ratio = ratio(study, contender, figure).median();
-        return figure.moreIsBetter() ? ratio : 1 / ratio;
     }
 
     /** What went wrong in runs of a study, by contender and kind; empty when nothing did. */

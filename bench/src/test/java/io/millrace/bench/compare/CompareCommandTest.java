@@ -26,6 +26,17 @@ class CompareCommandTest {
     }
 
     @Test
+    void aSetStandsForItsStudies() {
+        assertThat(Studies.named(List.of("production-latency")))
+                .extracting(Study::name)
+                .containsExactly("latency-30", "latency-60", "latency-90");
+        assertThat(Studies.named(List.of("production", "content", "minimal")))
+                .containsExactlyElementsOf(Studies.all().stream()
+                        .filter(RequestsPerCpuSecond.class::isInstance)
+                        .toList());
+    }
+
+    @Test
     void namesAStudyThatDoesNotExist() {
         assertThatThrownBy(() -> Studies.named(List.of("start", "speed")))
                 .isInstanceOf(CannotCompare.class)
@@ -95,6 +106,9 @@ class CompareCommandTest {
                         "Millrace abc on Java 25",
                         "64 connections, runs of 6 s after 15 s of warm-up, access logs on.");
         assertThat(folder.resolve("runs.jsonl.svg")).exists();
+        assertThat(execute("--from", file.path().toString(), "--studies=content"))
+                .isEqualTo(1);
+        assertThat(err.toString()).startsWith("compare: --from: no run of these studies in ");
     }
 
     @Test

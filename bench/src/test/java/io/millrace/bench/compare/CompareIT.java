@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CompareIT {
     private static final List<String> STUDIES = List.of(
             "production-h2",
+            "latency-30",
             "production-h3",
             "static-1m-h2",
             "json-browser",
@@ -64,5 +65,33 @@ class CompareIT {
         assertThat(out.toString())
                 .contains(Studies.named(STUDIES).stream().map(Study::title).toList());
         assertThat(Files.readString(folder.resolve("runs.jsonl.svg"))).endsWith("</svg>\n");
+    }
+
+    @Test
+    void checksArriveAndEverySiteIsServed(@TempDir Path directory) {
+        StringWriter output = new StringWriter();
+        Path results = directory.resolve("runs.jsonl");
+
+        int exit = CompareMain.execute(
+                new PrintWriter(output, true),
+                new PrintWriter(output, true),
+                "--tree=..",
+                "--results=" + results,
+                "--studies=checks-tcp,checks-http,many-sites",
+                "--port=19400",
+                "--rounds=1",
+                "--seconds=2",
+                "--warmup=1");
+
+        assertThat(exit).as(output.toString()).isZero();
+        List<Run> runs = new ResultFile(results).read();
+        assertThat(runs)
+                .allSatisfy(run -> assertThat(run.errors()).as(run.toString()).isEmpty());
+        assertThat(runs)
+                .filteredOn(run -> run.study().startsWith("checks-"))
+                .hasSizeGreaterThanOrEqualTo(4)
+                .allSatisfy(run -> assertThat(run.value(Figure.CHECKS_PER_SECOND))
+                        .as(run.toString())
+                        .isGreaterThan(100));
     }
 }

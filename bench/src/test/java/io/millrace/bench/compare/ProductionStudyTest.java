@@ -3,6 +3,8 @@ package io.millrace.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,16 @@ class ProductionStudyTest {
     void warmUpEndsWithTheFirstSecondNearTheFinalSpeed() {
         assertThat(WarmUpStudy.slowSeconds(new double[] {10, 40, 89, 91, 70, 100, 100, 300, 100}))
                 .isEqualTo(3);
+    }
+
+    @Test
+    void thePeakIsTheFirstRateBelowSaturationThatIsHeldTwice() {
+        Iterator<Boolean> held = List.of(false, true, false, true, true).iterator();
+
+        assertThat(PeakRate.search(10_000, rate -> held.next())).isEqualTo(8100);
+        assertThatThrownBy(() -> PeakRate.search(10_000, rate -> false))
+                .isInstanceOf(CannotCompare.class)
+                .hasMessageContaining("--rate");
     }
 
     @Test

@@ -61,7 +61,6 @@ class SummaryTest {
 
         assertThat(summary.ratio("work", "millrace", MORE).median()).isEqualTo(1.2, within(1e-9));
         assertThat(summary.ratio("start", "millrace", LESS).median()).isEqualTo(14);
-        assertThat(summary.advantage("start", "millrace", LESS)).isEqualTo(1 / 14.0);
         assertThat(summary.ratio("nothing", "millrace", LESS).median()).isNaN();
     }
 
@@ -111,8 +110,8 @@ class SummaryTest {
 
         assertThat(text)
                 .contains("2026-11-22, cpu, 2 processors, 1000 MiB, kernel 6.1.")
-                .contains(
-                        "Medians of 2 rounds; 64 connections, runs of 6 s after 15 s of warm-up, access logs off (always on for production and varied requests); settings unknown. Load")
+                .contains("Medians of 2 rounds; 64 connections, runs of 6 s after 15 s of warm-up, access logs off"
+                        + " (always on for production and varied requests); settings unknown. Load")
                 .contains("Errors of nginx, round 2: {timeout=3}");
     }
 
@@ -158,6 +157,16 @@ class SummaryTest {
     }
 
     @Test
+    void variantsOfMillraceAreComparedWithEachOtherInEveryPercentile() {
+        runsOf("latency-90", Figure.P50_MICROS, Map.of("millrace", 300.0, "unbatched", 200.0));
+        runsOf("latency-90", Figure.P99_MICROS, Map.of("millrace", 900.0, "unbatched", 1_000.0));
+
+        assertThat(new Report(Studies.all(), new Summary(runs)).text().lines())
+                .filteredOn(line -> line.matches("\\w+ / \\w+: .*"))
+                .containsExactly("millrace / unbatched: p50 us 1.50; p99 us 0.90");
+    }
+
+    @Test
     void aRunIsTheSameAfterItWasWrittenAndRead(@TempDir Path folder) {
         runsOf("start", LESS, Map.of("millrace", 700.5));
         ResultFile file = new ResultFile(folder.resolve("deeper/results.jsonl"));
@@ -175,11 +184,12 @@ class SummaryTest {
         Document document =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
 
-        assertThat(document.getElementsByTagName("text").getLength()).isPositive();
+        assertThat(document.getDocumentElement().getTextContent())
+                .contains("a<b", "nginx 1.0", "100,000", "0.50 times the best peer");
         NodeList rects = document.getElementsByTagName("rect");
         int[] bars = IntStream.range(0, rects.getLength())
                 .mapToObj(i -> (Element) rects.item(i))
-                .filter(rect -> rect.getAttribute("x").equals(Integer.toString(Picture.LEFT)))
+                .filter(rect -> !rect.getAttribute("x").equals("0"))
                 .mapToInt(rect -> Integer.parseInt(rect.getAttribute("width")))
                 .toArray();
         assertThat(bars).hasSize(2);
