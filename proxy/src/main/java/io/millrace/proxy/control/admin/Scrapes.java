@@ -30,8 +30,8 @@ public final class Scrapes {
         return new Answer.Buffered(PrometheusText.CONTENT_TYPE, buffer);
     }
 
-    /** On the heap, so that the last buffer needs no release. */
+    /** On the heap, so that the last buffer needs no release. Composite, so that growing leaves no copies behind. */
     private static ByteBuf newBuffer() {
-        return UnpooledByteBufAllocator.DEFAULT.heapBuffer();
+        return UnpooledByteBufAllocator.DEFAULT.compositeHeapBuffer(Integer.MAX_VALUE);
     }
 }

@@ -7,11 +7,13 @@ import java.util.concurrent.TimeUnit;
  * How long something took, over and over: since the beginning by the bounds that are shown, and of the last minute to within 1 %.
  *
  * <p>Threading: guarded as the {@link Tally} that has it. Time: instants of the monotonic clock.
- * <br>Limits: 0.2 KiB, and 0.5 KiB for each doubling from the shortest to the longest latency that was ever seen, so 15 KiB more at most.
+ * <br>Limits: once something was timed, 0.2 KiB, and 0.5 KiB for each doubling from the shortest to the longest latency that was ever seen, so 15 KiB more at most.
  */
 final class Latency {
 
     private static final long HALF_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int[] NO_COUNTS = {};
+    private static final long[] NO_RANGES = {};
 
     /*
      * The last minute is the half minute that runs and the one before it: 30 to 60 s. Whoever comes first in a new half turns them; who
@@ -20,12 +22,12 @@ final class Latency {
      * Where 1,000 endpoints take turns, a latency costs little but the looks into memory that it takes. So there is one count to add to, in
      * `present`, which is one array from its shortest to its longest latency; what leaves the last minute goes over to `earlier`.
      */
-    private int[] present = {};
-    private int[] past = {};
+    private int[] present = NO_COUNTS;
+    private int[] past = NO_COUNTS;
     private int firstDoubling;
     private long half = Long.MIN_VALUE;
     private long sumNanos;
-    private final long[] earlier = new long[Bounds.count()];
+    private long[] earlier = NO_RANGES;
 
     void add(long nanos, long nowNanos) {
         turnTo(nowNanos);
@@ -46,6 +48,7 @@ final class Latency {
     private void reach(int doubling) {
         if (present.length == 0) {
             firstDoubling = doubling;
+            earlier = new long[Bounds.count()];
         }
         int first = Math.min(firstDoubling, doubling);
         int end = Math.max(firstDoubling + present.length / Scale.SUBS, doubling + 1);

@@ -4,7 +4,7 @@ package io.millrace.proxy.stats.tally;
  * What has come of all that went one way: by one route of a listener, or through one endpoint.
  *
  * <p>Threading: any thread but a worker, which may have to wait. What ended lately is in it once {@link Ledger#addUp} has returned.
- * <br>Limits: 0.8 KiB, and up to 15 KiB for each phase that was ever timed.
+ * <br>Limits: 0.3 KiB, and up to 15 KiB for each phase that was ever timed.
  */
 public final class Tally {
 
