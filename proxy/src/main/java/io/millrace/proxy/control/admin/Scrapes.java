@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.stats.metrics.PrometheusText;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +33,7 @@ public final class Scrapes {
 
     /** On the heap, so that the last buffer needs no release. Composite, so that growing leaves no copies behind. */
     private static ByteBuf newBuffer() {
-        return UnpooledByteBufAllocator.DEFAULT.compositeHeapBuffer(Integer.MAX_VALUE);
+        // One from the allocator would be reported as a leak.
+        return new CompositeByteBuf(UnpooledByteBufAllocator.DEFAULT, false, Integer.MAX_VALUE);
     }
 }
