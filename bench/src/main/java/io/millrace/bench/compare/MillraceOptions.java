@@ -37,7 +37,7 @@ final class MillraceOptions {
             names = "--node",
             paramLabel = "NAME=KEYS",
             description =
-                    "Millrace of this tree with further keys of node, such as 'batch-events: false'; may be repeated.")
+                    "Millrace of this tree with further keys of node, such as 'batch-events: true'; may be repeated.")
     private Map<String, String> nodes = new LinkedHashMap<>();
 
     /** Millrace of a tree, first, and the variants that were asked for. */

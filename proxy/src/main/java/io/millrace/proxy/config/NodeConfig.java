@@ -34,6 +34,6 @@ public record NodeConfig(
             Transport transport,
             Duration shutdownDelay,
             Duration shutdownGrace) {
-        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null, true);
+        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null, false);
     }
 }

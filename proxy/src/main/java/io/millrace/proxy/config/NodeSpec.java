@@ -19,7 +19,8 @@ final class NodeSpec {
             "transport",
             Scalars.oneOf(Transport.class, transport -> transport.name().toLowerCase(Locale.ROOT)),
             "auto",
-            "I/O transport; auto uses epoll and falls back to nio. io_uring is experimental and can hang on stop before Linux 5.19");
+            "I/O transport; auto uses epoll and falls back to nio. io_uring is experimental and can hang on stop"
+                    + " before Linux 5.19");
     private static final Key<Duration> SHUTDOWN_DELAY = Key.withDefault(
             "shutdown-delay",
             Scalars.duration("0s", "1h"),
@@ -44,15 +45,16 @@ final class NodeSpec {
     private static final Key<Boolean> BATCH_EVENTS = Key.withDefault(
             "batch-events",
             Scalars.bool(),
-            "true",
-            "Let a worker with over 20,000 socket events a second delay them by up to 0.15 ms, to save CPU time."
-                    + " Only with epoll");
+            "false",
+            "Let a worker with over 20,000 socket events a second handle them in batches. This saves up to a tenth of"
+                    + " its CPU time, and adds about 0.2 ms to a request. Only with epoll");
     private static final String STATE_DIR_VARIABLE = "MILLRACE_STATE_DIR";
     private static final Key<FileRef> STATE_DIR = Key.optional(
             "state-dir",
             new DirectoryOrOff(),
             "$" + STATE_DIR_VARIABLE + ", else off",
-            "Directory in which overrides, failback holds and ACME certificates survive a restart. A change needs millrace upgrade or a restart");
+            "Directory in which overrides, failback holds and ACME certificates survive a restart. A change needs"
+                    + " millrace upgrade or a restart");
     private static final Key<Integer> CONNECTIONS = Key.withDefault(
             "connections",
             Scalars.autoOrWhole(1, ConfigSpec.MAX_CONNECTIONS),

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CleanState.class)
 class BatchEventsIT {
     private static final String SITE = """
-            listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: web } ]
-            pools: [ { name: web, endpoints: [ "%s" ], timeouts: { connect: 5m, connect-budget: 5m } } ]
-            """;
+        listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: web } ]
+        pools: [ { name: web, endpoints: [ "%s" ], timeouts: { connect: 5m, connect-budget: 5m } } ]
+        """;
     private static final int CLIENTS = 400;
     private static final int BYTES_PER_BURST = 50;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ class BatchEventsIT {
     @NotOn(
             value = {Transport.NIO, Transport.IO_URING},
             because = "only epoll workers batch events")
-    void aBusyWorkerPausesByDefaultAndStopsAfterAReload() throws Exception {
+    void aBusyWorkerPausesOnlyWhileTheFileAsksForIt() throws Exception {
         try (FullBacklog backend = new FullBacklog();
                 TestNode running = TestNode.start(1, SITE.formatted(backend.address()))) {
             for (int i = 0; i < CLIENTS; i++) {
@@ -66,11 +66,12 @@ class BatchEventsIT {
                     .loop()
                     .submit(() -> Thread.currentThread().getId())
                     .get();
+            String on = "node: { name: test, workers: 1, transport: %s, batch-events: true }\n%s"
+                    .formatted(TestTransport.name(), SITE.formatted(backend.address()));
+            node.reload(((ConfigReader.Valid) ConfigReader.read("test.yaml", on)).config());
             Await.until(PATIENCE, () -> "the worker pauses", () -> pausesDuringBursts(worker, 1) >= 20);
 
-            String off = "node: { name: test, workers: 1, transport: %s, batch-events: false }\n%s"
-                    .formatted(TestTransport.name(), SITE.formatted(backend.address()));
-            node.reload(((ConfigReader.Valid) ConfigReader.read("test.yaml", off)).config());
+            node.reload(TestNode.config(1, SITE.formatted(backend.address())));
             Await.until(PATIENCE, () -> "the worker stops pausing", () -> pausesDuringBursts(worker, 3) == 0);
         }
     }
