@@ -139,7 +139,7 @@ class DnsServerIT {
 
     @Test
     void aReloadMayMoveToTheWildcardOfTheSamePort() throws IOException {
-        int port = serve(ANY_PORT).getPort();
+        int port = serve(freeOnEveryAddress()).getPort();
 
         serve(at("0.0.0.0", port));
         assertAnswers(at("127.0.0.1", port));
@@ -150,7 +150,7 @@ class DnsServerIT {
 
     @Test
     void aFailedOrAbortedReloadChangesNothing() throws IOException {
-        InetSocketAddress address = serve(ANY_PORT);
+        InetSocketAddress address = serve(freeOnEveryAddress());
         InetSocketAddress second = at("127.0.0.2", address.getPort());
         Zones empty = Zones.of(List.of(), Map.of());
         try (DatagramSocket taken = new DatagramSocket(null)) {
@@ -278,6 +278,11 @@ class DnsServerIT {
 
     private static InetSocketAddress at(String address, int port) {
         return new InetSocketAddress(ip(address), port);
+    }
+
+    /** {@link #ANY_PORT} may yield a port that a socket of another test holds on another loopback address. */
+    private static InetSocketAddress freeOnEveryAddress() throws IOException {
+        return at("127.0.0.1", BindProbe.requireFree(at("0.0.0.0", 0)).getPort());
     }
 
     private InetSocketAddress serve(InetSocketAddress... binds) throws IOException {

@@ -114,7 +114,9 @@ class AdminReloadIT {
     @Test
     void movesToAnAddressThatHasItsOwnInIt() throws Exception {
         writeTokens();
-        int port = node.admin().address().getPort();
+        int port = ReservedPort.next();
+        node.edit("admin: { bind: \"127.0.0.1:" + port + "\" }\n" + REST);
+        assertThat(node.reloads().reload().problems()).isEmpty();
         node.edit("admin: { bind: \"0.0.0.0:" + port + "\", token-file: tokens }\n" + REST);
         assertThat(node.reloads().reload().problems()).isEmpty();
         assertThat(node.admin().address().getAddress().isAnyLocalAddress()).isTrue();
