@@ -19,8 +19,11 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Linux derives the initial sequence number of such a connection from the previous one.
  *
  * <p>Threading: that loop, which closes the spare sockets when it ends.
- * <br>Limits: {@value #MAX_SPARE} spare sockets for each address family.
+ * <br>Limits: {@value #MAX_SPARE} spare sockets for each address family, which are closed when checks stop.
  * <br>Spec: connect(2).
  * <br>Why: opening, registering and closing a socket is a third of what a TCP check costs.
  */
@@ -42,6 +45,7 @@ public final class EpollProbeSockets implements ProbeSockets {
     /** More than the checks that start together at 5,000 a second. */
     static final int MAX_SPARE = 64;
 
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_QUICKACK = 12;
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -51,6 +55,7 @@ public final class EpollProbeSockets implements ProbeSockets {
     private static final EpollIoOps EVENTS = EpollIoOps.valueOf(Native.EPOLLIN | Native.EPOLLOUT | Native.EPOLLET);
 
     private final IoEventLoop loop;
+    private final Duration idleTimeout;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ArrayDeque<ProbeSocket> spareIpv4 = new ArrayDeque<>();
     private final ArrayDeque<ProbeSocket> spareIpv6 = new ArrayDeque<>();
@@ -58,9 +63,17 @@ public final class EpollProbeSockets implements ProbeSockets {
     /** Whether a disconnect was seen to work. A sandbox may not support it, and Netty hides that error. */
     private boolean disconnectWorks;
 
+    private boolean idleCheckScheduled;
+    private boolean usedSinceIdleCheck;
+
     /** The loop must be one of the epoll transport. */
     public EpollProbeSockets(IoEventLoop loop) {
+        this(loop, IDLE_TIMEOUT);
+    }
+
+    EpollProbeSockets(IoEventLoop loop, Duration idleTimeout) {
         this.loop = loop;
+        this.idleTimeout = idleTimeout;
     }
 
     @Override
@@ -75,6 +88,22 @@ public final class EpollProbeSockets implements ProbeSockets {
         } catch (IOException | RuntimeException | Error e) {
             socket.close();
             throw e;
+        }
+    }
+
+    private void scheduleIdleCheck() {
+        idleCheckScheduled = true;
+        var unused = loop.schedule(this::closeSparesIfIdle, idleTimeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void closeSparesIfIdle() {
+        if (usedSinceIdleCheck) {
+            usedSinceIdleCheck = false;
+            scheduleIdleCheck();
+        } else {
+            idleCheckScheduled = false;
+            List.copyOf(spareIpv4).forEach(ProbeSocket::close);
+            List.copyOf(spareIpv6).forEach(ProbeSocket::close);
         }
     }
 
@@ -144,6 +173,10 @@ public final class EpollProbeSockets implements ProbeSockets {
             connection = null;
             if (spare.size() < MAX_SPARE && tryDisconnect()) {
                 spare.push(this);
+                usedSinceIdleCheck = true;
+                if (!idleCheckScheduled) {
+                    scheduleIdleCheck();
+                }
             } else {
                 close();
             }

@@ -16,6 +16,8 @@ import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.millrace.proxy.net.loop.SideLoop;
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.OpenDescriptors;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.util.NetUtil;
@@ -27,6 +29,7 @@ import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +54,7 @@ class EpollProbeSocketsIT {
     private static final Probe GET = http("GET", "/", List.of(), null);
 
     private SideLoop loop;
+    private Wire withoutChannels;
     private NetworkProber plain;
     private NetworkProber channels;
     private ServerSocket server;
@@ -61,7 +65,7 @@ class EpollProbeSocketsIT {
         loop = new SideLoop("probes", Transport.EPOLL);
         channels = new NetworkProber(
                 new Wire(loop.loop(), Transport.EPOLL::newProbeChannel, Transport.EPOLL::newDatagramChannel));
-        Wire withoutChannels = new Wire(
+        withoutChannels = new Wire(
                 loop.loop(),
                 () -> {
                     throw new AssertionError("a plain check asked for a channel");
@@ -243,6 +247,21 @@ class EpollProbeSocketsIT {
         assertThat(run(plain, invalid).result())
                 .startsWith("INCONCLUSIVE SELF internal error")
                 .isEqualTo(run(channels, invalid).result());
+    }
+
+    @Test
+    void closesItsSpareSocketsWhenChecksStop() throws Exception {
+        plain.stop();
+        plain = new NetworkProber(
+                withoutChannels, new EpollProbeSockets((IoEventLoop) loop.loop(), Duration.ofMillis(10)));
+        List<String> before = OpenDescriptors.now();
+        for (int round = 0; round < 2; round++) {
+            assertThat(run(plain, TCP).result()).isEqualTo("PASS L4 passed");
+            Await.until(
+                    Duration.ofMillis(PATIENCE_MILLIS),
+                    () -> "only " + before + " are open, but there are " + OpenDescriptors.now(),
+                    () -> before.containsAll(OpenDescriptors.now()));
+        }
     }
 
     @Test
