@@ -266,7 +266,7 @@ class NginxComparisonIT {
                     get(path).withHeader("X-Beta: 0"),
                     get(path).withHeader("Origin: https://a.test"),
                     get(path).withHeader("Cookie: x=1; lane=b"),
-                    get(path).withHeader("Cookie: x=1,lane = b"),
+                    get(path).withHeader("Cookie: x=1;lane = b"),
                     get(path + "?lane=c"),
                     get(path).withMethod("DELETE")));
         }
