@@ -20,7 +20,7 @@ final class Baselines {
 
     /** The baselines of features that a release did not have yet. Any other missing baseline is an error. */
     private static final Map<String, Set<String>> ABSENT =
-            Map.of("f26268db", Set.of("gtm.txt", "drill-plan.txt", "stored"));
+            Map.of("f26268db", Set.of("gtm.txt", "drill-plan.txt", "stored"), "0c889612", Set.of("stored"));
 
     private Baselines() {}
 
