@@ -84,10 +84,13 @@ final class ManualTest {
                 });
     }
 
+    /** The changelog and the notes beside test data are no part of the manual. */
     @Test
     void allPagesTogetherStayShort() {
-        long words = PAGES.values().stream()
-                .map(text -> GENERATED.matcher(text).replaceAll(""))
+        long words = PAGES.keySet().stream()
+                .filter(page -> !page.endsWith("CHANGELOG.md")
+                        && !HOME.relativize(page).toString().contains("/src/test/"))
+                .map(page -> GENERATED.matcher(PAGES.get(page)).replaceAll(""))
                 .flatMap(text -> WORD.matcher(text).results())
                 .count();
         assertThat(words).as("words outside code blocks and generated text").isLessThan(MAX_WORDS);
