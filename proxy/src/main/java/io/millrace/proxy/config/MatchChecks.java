@@ -24,7 +24,8 @@ final class MatchChecks {
                 continue;
             }
             checkIgnoreCase(match, reading);
-            CrossChecks.present(match.items(MatchSpec.NOT)).forEach(other -> checkExclusion(other, reading));
+            CrossChecks.present(match.items(MatchSpec.NOT))
+                    .forEach(other -> checkExclusion(MatchSpec.NOT, other, reading));
             if (order == RouteOrder.SPECIFIC && checkRankable(match, reading) && MatchSpec.isReadable(match)) {
                 checkUnique(MatchSpec.build(match, PathForm.NORMALIZED), route.spot(), first, reading);
             }
@@ -42,10 +43,12 @@ final class MatchChecks {
         }
     }
 
-    private static void checkExclusion(Located<Values> match, Reading reading) {
+    static void checkExclusion(Key<?> key, Located<Values> match, Reading reading) {
         checkIgnoreCase(match.value(), reading);
         if (MatchSpec.SECTION.keys().stream().noneMatch(match.value()::says)) {
-            reading.refuse(match.spot(), "not without a condition excludes every request (expected: a key of match)");
+            reading.refuse(
+                    match.spot(),
+                    key.name() + " without a condition excludes every request (expected: a key of match)");
         }
     }
 

@@ -154,7 +154,7 @@ public record MatchConfig(
     }
 
     /** A short text for logs and metrics, empty for any request. It has no header or query values, which may be secret. */
-    String label() {
+    public String label() {
         List<String> names = new ArrayList<>(hosts);
         hostRegexes.forEach(regex -> names.add("~" + regex.pattern()));
         List<String> conditions = new ArrayList<>(methods);

@@ -2,9 +2,12 @@ package io.millrace.proxy.feature.cache;
 
 import static io.millrace.proxy.feature.cache.Directives.ABSENT;
 
+import io.millrace.proxy.config.MatchConfig;
 import io.millrace.proxy.config.PolicyConfig;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +15,18 @@ import org.jspecify.annotations.Nullable;
  * The {@code cache} policy. Each time applies to the responses that do not state their own.
  *
  * @param defaultTtl null if responses without a lifetime are not cached
+ * @param bypass a request that meets any of these is neither looked up nor stored
  */
 @NullMarked
-record CacheConfig(boolean isOff, @Nullable Duration defaultTtl, Duration staleWhileRevalidate, Duration staleIfError)
+record CacheConfig(
+        boolean isOff,
+        @Nullable Duration defaultTtl,
+        Duration staleWhileRevalidate,
+        Duration staleIfError,
+        List<MatchConfig> bypass)
         implements PolicyConfig {
 
-    static final CacheConfig OFF = new CacheConfig(true, null, Duration.ZERO, Duration.ZERO);
+    static final CacheConfig OFF = new CacheConfig(true, null, Duration.ZERO, Duration.ZERO, List.of());
 
     long lifetimeNanos(Freshness response) {
         return nanos(response.lifetime(), defaultTtl == null ? Duration.ZERO : defaultTtl);
@@ -41,7 +50,12 @@ record CacheConfig(boolean isOff, @Nullable Duration defaultTtl, Duration staleW
             return "cache: off";
         }
         return "cache: default-ttl " + (defaultTtl == null ? "none" : text(defaultTtl)) + ", stale-while-revalidate "
-                + text(staleWhileRevalidate) + ", stale-if-error " + text(staleIfError);
+                + text(staleWhileRevalidate) + ", stale-if-error " + text(staleIfError)
+                + (bypass.isEmpty() ? "" : ", bypass " + bypassText());
+    }
+
+    private String bypassText() {
+        return bypass.stream().map(MatchConfig::label).distinct().collect(Collectors.joining(" or "));
     }
 
     private static String text(Duration time) {

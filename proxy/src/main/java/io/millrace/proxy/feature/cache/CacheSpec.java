@@ -2,7 +2,10 @@ package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.config.KeepingOff;
 import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Located;
 import io.millrace.proxy.config.OffOr;
+import io.millrace.proxy.config.PolicyConditions;
+import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Scalars;
 import io.millrace.proxy.config.Section;
 import io.millrace.proxy.config.Values;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The keys of the {@code cache} policy. */
@@ -38,26 +42,51 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
             "1h",
             "How long an expired response is served while the backend fails, unless it says otherwise");
 
+    private static final Key<List<Located<Values>>> BYPASS = PolicyConditions.key(
+            "bypass", "Requests that are neither served from the cache nor stored. A route adds to its listener's");
+
     private static final Key<Optional<Values>> CACHE = Key.optional(
             "cache",
-            new KeepingOff(new OffOr(new Section(List.of(DEFAULT_TTL, WHILE_REVALIDATE, IF_ERROR)))),
+            new KeepingOff(new OffOr(new Section(List.of(DEFAULT_TTL, WHILE_REVALIDATE, IF_ERROR, BYPASS)))),
             "off; for a route, the listener's",
             "Cache the pool's responses as their headers allow (http only)");
 
     public CacheSpec() {
-        super(CACHE, Phase.FORWARDING, Merge.REPLACE);
+        super(CACHE, Phase.FORWARDING, Merge.COMBINE);
     }
 
     @Override
     public CacheConfig build(Optional<Values> cache) {
-        return cache.map(on -> new CacheConfig(false, on.of(DEFAULT_TTL), on.of(WHILE_REVALIDATE), on.of(IF_ERROR)))
+        return cache.map(on -> new CacheConfig(
+                        false,
+                        on.of(DEFAULT_TTL),
+                        on.of(WHILE_REVALIDATE),
+                        on.of(IF_ERROR),
+                        PolicyConditions.build(on, BYPASS)))
                 .orElse(CacheConfig.OFF);
     }
 
     @Override
+    public void check(Located<Optional<Values>> cache, Reading reading) {
+        cache.value().ifPresent(on -> PolicyConditions.check(on, BYPASS, reading));
+    }
+
+    /** A route's own times must not lose the listener's conditions, which keep users apart. */
+    @Override
+    public CacheConfig combine(CacheConfig listener, CacheConfig route) {
+        return new CacheConfig(
+                false,
+                route.defaultTtl(),
+                route.staleWhileRevalidate(),
+                route.staleIfError(),
+                Stream.concat(listener.bypass().stream(), route.bypass().stream())
+                        .toList());
+    }
+
+    @Override
     public void compile(CacheConfig config, PolicyContext context, PlanBuilder plan) {
-        String id =
-                RouteIds.of(context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()));
+        String id = RouteIds.of(
+                context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()), config);
         RouteCache cache =
                 new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope());
         plan.intercept(cache);

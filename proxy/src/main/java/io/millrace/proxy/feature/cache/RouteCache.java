@@ -7,6 +7,7 @@ import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestConditions;
 import io.millrace.proxy.traffic.policy.Response;
 import io.millrace.proxy.traffic.policy.ResponseFilter;
 import io.millrace.proxy.traffic.wire.HeaderName;
@@ -18,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +46,14 @@ final class RouteCache implements Interceptor, ResponseFilter {
     final CacheConfig config;
     final CacheStore store;
 
+    private final @Nullable Predicate<Request> bypassed;
     private final Map<CacheOutcome, PolicyCounter> counters = new EnumMap<>(CacheOutcome.class);
 
     RouteCache(String id, CacheConfig config, CacheStore store, PolicyScope scope) {
         this.id = id;
         this.config = config;
         this.store = store;
+        this.bypassed = config.bypass().isEmpty() ? null : RequestConditions.anyOf(config.bypass());
         Stream.of(CacheOutcome.values())
                 .forEach(outcome -> counters.put(outcome, scope.counter("cache", outcome.label())));
     }
@@ -63,7 +67,8 @@ final class RouteCache implements Interceptor, ResponseFilter {
                 || head.connectionAuth()
                 || head.find(IF_MATCH) >= 0
                 || head.find(IF_UNMODIFIED_SINCE) >= 0
-                || Directives.parse(head.list(CacheRequest.CACHE_CONTROL)).has("no-store");
+                || Directives.parse(head.list(CacheRequest.CACHE_CONTROL)).has("no-store")
+                || (bypassed != null && bypassed.test(request));
         if (bypass) {
             count(request, CacheOutcome.BYPASS);
         } else {

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The IDs under which routes store responses. An ID changes only with the route's match or its request header edits, so
- * entries survive other reloads, and an upgrade. The pool and the rewritten URL are in each entry's scope.
+ * The IDs under which routes store responses. An ID changes only with the route's match, request header edits or
+ * {@code bypass}, so entries survive other reloads, and an upgrade. The pool and the rewritten URL are in each entry's
+ * scope.
  */
 @NullMarked
 final class RouteIds {
@@ -32,21 +33,23 @@ final class RouteIds {
         CacheSpec type = Extensions.of(CacheSpec.class).get(0);
         for (ListenerConfig listener : config.listeners()) {
             for (RouteConfig route : listener.routes()) {
-                if (route.policies().mergedWith(listener.policies(), type) != null) {
-                    ids.add(of(listener.name(), listener.policies(), route));
+                CacheConfig cache = route.policies().mergedWith(listener.policies(), type);
+                if (cache != null) {
+                    ids.add(of(listener.name(), listener.policies(), route, cache));
                 }
             }
         }
         return ids;
     }
 
-    static String of(String listener, Policies ofListener, RouteConfig route) {
+    static String of(String listener, Policies ofListener, RouteConfig route, CacheConfig cache) {
         List<String> edits = Stream.concat(
                         route.policies().inheritedFrom(ofListener).values().stream(), route.policies().all().stream())
                 .map(PolicyConfig::requestEdits)
                 .filter(text -> !text.isEmpty())
                 .toList();
-        byte[] text = (listener + "\n" + route.match() + "\n" + edits).getBytes(UTF_8);
+        String bypass = cache.bypass().isEmpty() ? "" : "\n" + cache.bypass();
+        byte[] text = (listener + "\n" + route.match() + "\n" + edits + bypass).getBytes(UTF_8);
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
         } catch (NoSuchAlgorithmException impossible) {

@@ -354,6 +354,11 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     @Override
+    public RouteRequest routeRequest() {
+        return http.routeRequest().set(head, request.client(), request.trusted() ? trustedProxies() : null);
+    }
+
+    @Override
     public boolean forwardedSecure() {
         return ForwardedProto.isSecure(head);
     }

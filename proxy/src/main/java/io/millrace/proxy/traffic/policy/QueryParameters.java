@@ -17,7 +17,7 @@ public final class QueryParameters {
     public static List<String> values(RequestHead head, String name) {
         byte[] bytes = head.bytes();
         List<String> values = new ArrayList<>();
-        int queryEnd = head.requestTargetEnd();
+        int queryEnd = head.targetEnd();
         for (int start = head.pathEnd() + 1; start < queryEnd; ) {
             int end = indexOf('&', bytes, start, queryEnd);
             int equals = indexOf('=', bytes, start, end);

@@ -9,6 +9,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ public final class Request {
         void onFault(RuntimeException fault);
 
         Networks trustedProxies();
+
+        /** The request as routes see it. It is valid until the worker routes another one. */
+        RouteRequest routeRequest();
 
         /** Whether the headers of a trusted proxy say that the original client used TLS. */
         boolean forwardedSecure();

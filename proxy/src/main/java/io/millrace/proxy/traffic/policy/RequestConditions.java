@@ -36,15 +36,34 @@ public final class RequestConditions {
         List<Predicate<RouteRequest>> all =
                 new ArrayList<>(order == RouteOrder.FILE ? TargetConditions.of(match) : List.of());
         addOthers(match, all);
-        for (MatchConfig excluded : match.not()) {
-            List<Predicate<RouteRequest>> its = new ArrayList<>(TargetConditions.of(excluded));
-            if (!excluded.hosts().isEmpty()) {
-                its.add(0, RouteTable.hostIn(excluded.hosts()));
-            }
-            addOthers(excluded, its);
-            all.add(allOf(its).negate());
-        }
+        match.not().forEach(excluded -> all.add(whole(excluded).negate()));
         return all.isEmpty() ? null : allOf(all);
+    }
+
+    /** Whether a request meets any of these matches, which have no {@code not}. A path that cannot be decoded does. */
+    public static Predicate<Request> anyOf(List<MatchConfig> matches) {
+        List<Predicate<RouteRequest>> tests =
+                matches.stream().map(RequestConditions::whole).toList();
+        return request -> {
+            RouteRequest routed = request.owner().routeRequest();
+            for (int i = 0; i < tests.size(); i++) {
+                if (!routed.lookAt(TargetConditions.view(matches.get(i)))
+                        || tests.get(i).test(routed)) {
+                    return true;
+                }
+            }
+            return false;
+        };
+    }
+
+    /** All conditions of a match, those on the host and path included. */
+    private static Predicate<RouteRequest> whole(MatchConfig match) {
+        List<Predicate<RouteRequest>> all = new ArrayList<>(TargetConditions.of(match));
+        if (!match.hosts().isEmpty()) {
+            all.add(0, RouteTable.hostIn(match.hosts()));
+        }
+        addOthers(match, all);
+        return allOf(all);
     }
 
     private static void addOthers(MatchConfig match, List<Predicate<RouteRequest>> all) {

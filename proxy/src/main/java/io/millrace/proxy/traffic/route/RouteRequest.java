@@ -72,7 +72,7 @@ public class RouteRequest {
     }
 
     /** Looks at the path that was sent, in this form. Returns false if it has no such form. */
-    final boolean lookAt(PathView form) {
+    public final boolean lookAt(PathView form) {
         if (sentStart == sentEnd) {
             lookAt(ROOT, 0, ROOT.length);
         } else if (bytes[sentStart] != '/' || form.isUnchanged(bytes, sentStart, sentEnd)) {

@@ -12,6 +12,8 @@ final class CacheSpecTest {
             pool: p, cache: { default-ttl: 60 }  | default-ttl
             pool: p, cache: { size: 1GiB }       | size
             pool: p, cache: 1m                   | cache
+            pool: p, cache: { bypass: [] }       | empty list
+            pool: p, cache: { bypass: {} }       | bypass without a condition
             """)
     void reportsAMistakeOnceWithItsPosition(String routeKeys, String message) {
         RouteActionsConfigTest.assertMistake(routeKeys, message);
