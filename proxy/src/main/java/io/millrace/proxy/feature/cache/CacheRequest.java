@@ -139,13 +139,16 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     }
 
     /**
-     * Whether a response may be stored from this request, or served to it. Without "public", that takes a request without
-     * credentials; and with a cookie, it takes a lifetime from the backend, since the page may be a personal one.
+     * Whether a response may be stored from this request, or served to it. With a cookie or credentials the page may be a
+     * personal one, so that takes a lifetime from the backend; with credentials also "public". "public" alone says too
+     * little: frameworks send it with max-age=0 for any file, and rely on seeing each request.
      */
     boolean shares(Freshness response) {
-        return response.isPublic()
-                || identity == Identity.ANONYMOUS
-                || (identity == Identity.COOKIE && response.lifetime() > 0);
+        return switch (identity) {
+            case ANONYMOUS -> true;
+            case COOKIE -> response.lifetime() > 0;
+            case AUTHENTICATED -> response.lifetime() > 0 && response.isPublic();
+        };
     }
 
     /** Whether its own directives accept a response of this age, and with this much of its lifetime left. */

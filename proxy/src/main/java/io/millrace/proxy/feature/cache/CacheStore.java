@@ -43,7 +43,7 @@ final class CacheStore {
 
         Resource(List<StoredResponse> variants) {
             this.variants = variants;
-            this.touchedNanos = variants.get(0).receivedNanos - TOUCH_NANOS;
+            this.touchedNanos = variants.get(0).timing.receivedNanos() - TOUCH_NANOS;
         }
     }
 
@@ -137,6 +137,10 @@ final class CacheStore {
         response.body.retain();
         counters.entries.increment();
         index.asMap().compute(url, (unused, old) -> {
+            if (old != null && old.variants.stream().anyMatch(each -> isNewer(each, response))) {
+                release(url, response);
+                return old;
+            }
             List<StoredResponse> kept = new ArrayList<>(List.of(response));
             for (StoredResponse each : old == null ? List.<StoredResponse>of() : old.variants) {
                 if (kept.size() == MAX_VARIANTS || response.variant.replaces(each.variant)) {
@@ -152,6 +156,11 @@ final class CacheStore {
             remove(url, response::equals);
         }
         resizeLater();
+    }
+
+    /** A request that was stuck can end after a later one. */
+    private static boolean isNewer(StoredResponse stored, StoredResponse arrived) {
+        return arrived.variant.replaces(stored.variant) && stored.timing.sentAfter(arrived.timing);
     }
 
     /** Returns how many responses it removed. */

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The messages in which an upgrade carries the cache. Later releases must read them, or use new kinds. */
 @NullMarked
@@ -29,6 +31,9 @@ final class CacheTransfer {
     /** It comes early if the time is over. */
     static final byte END = 'E';
 
+    /** A head of version 1, from 0.3.0, ends before this number. */
+    private static final byte HEAD_VERSION = 2;
+
     /** A response without its body. Its block may gain fields at the end. */
     record EntryHead(
             String url,
@@ -36,11 +41,11 @@ final class CacheTransfer {
             HeaderLines headers,
             Freshness freshness,
             Variant variant,
-            long receivedNanos,
+            Timing timing,
             long bodyBytes) {
 
         StoredResponse with(StoredBody body) {
-            return new StoredResponse(status, headers, freshness, variant, body, receivedNanos);
+            return new StoredResponse(status, headers, freshness, variant, body, timing);
         }
     }
 
@@ -54,20 +59,43 @@ final class CacheTransfer {
         TransferMessage.writeBytes(out, ByteBuffer.wrap(response.headers));
         writeFreshness(out, response.freshness);
         writeVariant(out, response.variant);
-        out.writeLong(response.receivedNanos);
+        out.writeLong(response.timing.receivedNanos());
         out.writeLong(response.body.length());
+        out.writeByte(HEAD_VERSION);
+        out.writeLong(response.timing.latencyNanos());
+        out.writeLong(response.timing.fullLatencyNanos());
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
-    static EntryHead readHead(DataInputStream in) throws IOException {
-        return new EntryHead(
-                readText(in),
-                in.readInt(),
-                HeaderLines.parse(TransferMessage.readBytes(in)),
-                readFreshness(in),
-                readVariant(in),
-                in.readLong(),
-                in.readLong());
+    /** Returns null for a response that must not be taken over. */
+    static @Nullable EntryHead readHead(DataInputStream in) throws IOException {
+        String url = readText(in);
+        int status = in.readInt();
+        HeaderLines headers = HeaderLines.parse(TransferMessage.readBytes(in));
+        Freshness freshness = readFreshness(in);
+        Variant variant = readVariant(in);
+        long receivedNanos = in.readLong();
+        long bodyBytes = in.readLong();
+        boolean current = in.read() >= HEAD_VERSION;
+        Timing timing = current
+                ? new Timing(receivedNanos, in.readLong(), in.readLong())
+                : Timing.of(receivedNanos, receivedNanos);
+        return current || isSafeFromVersion1(headers, freshness)
+                ? new EntryHead(url, status, headers, freshness, variant, timing, bodyBytes)
+                : null;
+    }
+
+    /**
+     * Version 1 does not say who asked, and its "public" responses without a lifetime may be one user's. Its sender also
+     * overlooks some headers that restrict a response.
+     */
+    private static boolean isSafeFromVersion1(HeaderLines headers, Freshness sent) {
+        Freshness own = Freshness.of(headers, WallClock.source().instant(), 0);
+        return own.shareable()
+                && (!own.isPublic() || own.lifetime() > 0)
+                && own.lifetime() == sent.lifetime()
+                && own.whileRevalidate() == sent.whileRevalidate()
+                && own.ifError() == sent.ifError();
     }
 
     private static void writeFreshness(DataOutputStream out, Freshness freshness) throws IOException {

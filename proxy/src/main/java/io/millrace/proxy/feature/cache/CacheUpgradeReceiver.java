@@ -42,10 +42,12 @@ final class CacheUpgradeReceiver {
     private void onItem(byte type, byte[] block, CacheStore store, Set<String> routes) throws IOException {
         if (type == CacheTransfer.HEAD) {
             CacheTransfer.EntryHead head = CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(block)));
-            boolean wanted = routes.contains(head.variant().scope().route());
-            StoredBody body = wanted ? StoredBody.begin(store.memory, head.bodyBytes()) : null;
-            arriving = body == null ? null : new Arriving(head, body);
-            missingBytes = head.bodyBytes();
+            arriving = null;
+            if (head != null && routes.contains(head.variant().scope().route())) {
+                StoredBody body = StoredBody.begin(store.memory, head.bodyBytes());
+                arriving = body == null ? null : new Arriving(head, body);
+                missingBytes = head.bodyBytes();
+            }
         } else if (arriving != null && type == CacheTransfer.DATA) {
             if (block.length > missingBytes) {
                 throw new IOException("a cached body is longer than its head says");

@@ -77,7 +77,7 @@ final class CacheUpgradeSender {
                 LOG.warn("upgrade: the cache is too large to copy in full; the successor gets {} URLs", copied.size());
                 break;
             }
-            copied.add(new CopiedUrl(entry.getKey(), variants.get(0).receivedNanos));
+            copied.add(new CopiedUrl(entry.getKey(), variants.get(0).timing.receivedNanos()));
             for (int i = variants.size() - 1; i >= 0; i--) {
                 send(successor, entry.getKey(), variants.get(i), inTime);
             }
@@ -145,6 +145,6 @@ final class CacheUpgradeSender {
         each.settledVersion = each.seenVersion;
         each.seenVersion = version;
         return store.variants(each.url, nowNanos).stream()
-                .noneMatch(stored -> stored.receivedNanos == each.receivedNanos);
+                .noneMatch(stored -> stored.timing.receivedNanos() == each.receivedNanos);
     }
 }

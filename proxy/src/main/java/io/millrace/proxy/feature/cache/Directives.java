@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** The directives of a Cache-Control header (RFC 9111 section 5.2). Of two with the same name, the first counts. */
@@ -16,6 +17,11 @@ record Directives(Map<String, String> byName) {
 
     /** Larger numbers of seconds count as this (RFC 9111 section 1.2.2). */
     static final long MAX_SECONDS = 1L << 31;
+
+    private static final Pattern QUOTED_VALUE = Pattern.compile("=\\s*\"[^\"]*\"");
+
+    private static final Pattern RESTRICTION = Pattern.compile(
+            "(?<![\\w=-])(private|no-store|no-cache|(must|proxy)-revalidate|max-age|s-maxage)(?![\\w-])");
 
     static Directives parse(String header) {
         if (header.isEmpty()) {
@@ -29,8 +35,27 @@ record Directives(Map<String, String> byName) {
             boolean quoted = value.length() >= 2 && value.startsWith("\"") && value.endsWith("\"");
             byName.putIfAbsent(
                     name.strip().toLowerCase(Locale.ROOT), quoted ? value.substring(1, value.length() - 1) : value);
+            if (!isPlain(item)) {
+                addRestrictions(item, byName);
+            }
         }
         return new Directives(byName);
+    }
+
+    private static boolean isPlain(String item) {
+        for (int i = 0; i < item.length(); i++) {
+            char each = item.charAt(i);
+            if (!Character.isLetterOrDigit(each) && each != '-' && each != '=') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A mistyped item such as "private; max-age=60" still forbids what it names. It permits nothing: its times are 0. */
+    private static void addRestrictions(String item, Map<String, String> byName) {
+        String unquoted = QUOTED_VALUE.matcher(item).replaceAll(" ").toLowerCase(Locale.ROOT);
+        RESTRICTION.matcher(unquoted).results().forEach(found -> byName.putIfAbsent(found.group(), ""));
     }
 
     /** The items of a comma-separated list that are not empty. A comma in a closed quoted string separates nothing. */

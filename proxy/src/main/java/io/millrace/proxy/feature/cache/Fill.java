@@ -297,7 +297,8 @@ final class Fill implements Fetch.Listener {
         if (variant == null || body == null) {
             return false;
         }
-        arriving = new StoredResponse(status, headers, freshness, variant, body, worker.nowNanos());
+        arriving =
+                new StoredResponse(status, headers, freshness, variant, body, Timing.of(begunNanos, worker.nowNanos()));
         share(new Arrived(arriving, status, headers.value("Age"), true));
         return true;
     }
@@ -313,7 +314,7 @@ final class Fill implements Fetch.Listener {
                 freshness,
                 variant == null ? confirmed.variant : variant,
                 confirmed.body,
-                worker.nowNanos());
+                confirmed.timing.revalidated(begunNanos, worker.nowNanos()));
         boolean stored = variant != null
                 && mayStore
                 && updated.headers.length <= MAX_HEADER_BYTES

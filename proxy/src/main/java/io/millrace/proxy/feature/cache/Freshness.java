@@ -5,7 +5,6 @@ import static io.millrace.proxy.feature.cache.Directives.ABSENT;
 import io.millrace.proxy.traffic.wire.DateText;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a response's headers say about its reuse by a shared cache (RFC 9111 section 4.2, RFC 5861). Times are seconds,
@@ -26,12 +25,13 @@ record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, l
         boolean shareable = !control.has("private")
                 && !control.has("no-store")
                 && !headers.has("Set-Cookie")
-                && !headers.has("Set-Cookie2");
+                && !headers.has("Set-Cookie2")
+                && !accelExpired(headers.list("X-Accel-Expires"), now);
 
         Instant sent = DateText.parse(headers.list("Date"), now);
         long date = (sent == null ? now : sent).getEpochSecond();
         long lifetime = lifetime(control, headers, date, now);
-        long age = age(headers.value("Age"));
+        long age = age(headers.list("Age"));
         if (lifetime != ABSENT) {
             age = Math.min(Directives.MAX_SECONDS, Math.max(now.getEpochSecond() - date, age + delaySeconds));
         }
@@ -59,10 +59,17 @@ record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, l
         return end == null ? 0 : Math.max(0, Math.min(Directives.MAX_SECONDS, end.getEpochSecond() - date));
     }
 
-    /** A response whose age is in doubt counts as very old. */
-    private static long age(@Nullable String header) {
-        long seconds = header == null ? 0 : Directives.number(header);
-        return seconds == ABSENT ? Directives.MAX_SECONDS : seconds;
+    /** The first member of a list counts, and an invalid one is ignored (RFC 9111 section 5.1). */
+    private static long age(String header) {
+        return Math.max(0, Directives.number(header.split(",", 2)[0].strip()));
+    }
+
+    /** Applications written for nginx keep a response out of the cache with 0 seconds, or with "@" and a past time. */
+    private static boolean accelExpired(String header, Instant now) {
+        return Directives.split(header).stream()
+                .anyMatch(value -> value.startsWith("@")
+                        ? Directives.number(value.substring(1)) <= now.getEpochSecond()
+                        : Directives.number(value) <= 0);
     }
 
     /** s-maxage forbids stale responses too, but backends commonly pair it with a directive that permits them. */

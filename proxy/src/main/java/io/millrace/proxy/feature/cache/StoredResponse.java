@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredResponse {
 
     /** The objects of one entry, with its place in the index. */
-    private static final int OBJECT_BYTES = 700;
+    private static final int OBJECT_BYTES = 750;
 
     /** Statuses that may be cached without a lifetime from the backend (RFC 9110 section 15.1). */
     private static final Set<Integer> CACHEABLE_BY_DEFAULT =
@@ -32,7 +32,7 @@ final class StoredResponse {
     final Freshness freshness;
     final Variant variant;
     final StoredBody body;
-    final long receivedNanos;
+    final Timing timing;
 
     /** Whether the last attempt to refresh it failed. */
     volatile boolean failing;
@@ -40,12 +40,7 @@ final class StoredResponse {
     volatile long triedNanos;
 
     StoredResponse(
-            int status,
-            HeaderLines headers,
-            Freshness freshness,
-            Variant variant,
-            StoredBody body,
-            long receivedNanos) {
+            int status, HeaderLines headers, Freshness freshness, Variant variant, StoredBody body, Timing timing) {
         this.status = status;
         this.headers = headers.without(List.of("Age")).bytes();
         this.etag = headers.value("ETag");
@@ -53,8 +48,8 @@ final class StoredResponse {
         this.freshness = freshness;
         this.variant = variant;
         this.body = body;
-        this.receivedNanos = receivedNanos;
-        this.triedNanos = receivedNanos - PoolBreaker.RETRY_NANOS;
+        this.timing = timing;
+        this.triedNanos = timing.receivedNanos() - PoolBreaker.RETRY_NANOS;
     }
 
     /** Whether a response may be stored, and could ever be used (RFC 9111 section 3). */
@@ -77,7 +72,7 @@ final class StoredResponse {
     }
 
     long ageNanos(long nowNanos) {
-        return TimeUnit.SECONDS.toNanos(freshness.age()) + Math.max(0, nowNanos - receivedNanos);
+        return TimeUnit.SECONDS.toNanos(freshness.age()) + Math.max(0, nowNanos - timing.receivedNanos());
     }
 
     /** What is left of its lifetime; 0 or less once it is stale. */

@@ -85,6 +85,13 @@ final class CacheIT {
             /ttl   |                   | X-None: 1                                  | Cookie: user=1    | false
             /plain | Cookie: user=1    | X-None: 1                                  | Cookie: user=2    | true
             ''     | Cookie: user=1    | Cache-Control: max-age=60                  |                   | true
+            /ttl   |                   | Cache-Control: private; max-age=0          |                   | false
+            /ttl   |                   | Cache-Control: no-store;                   |                   | false
+            /ttl   |                   | X-Accel-Expires: 0                         |                   | false
+            /ttl   |                   | X-Accel-Expires: @1                        |                   | false
+            /ttl   |                   | X-Accel-Expires: 60                        |                   | true
+            /ttl   | Cookie: user=1    | Cache-Control: public                      |                   | false
+            /ttl   | Authorization: a  | Cache-Control: public                      |                   | false
             /ttl   |                   | Cache-Control: private                     |                   | false
             ''     |                   | Cache-Control: max-age=60, x="a, private   |                   | false
             ''     |                   | Cache-Control: max-age=60, no-store        |                   | false

@@ -181,4 +181,16 @@ final class CacheOutageIT {
             assertThat(site.get("/").status()).isEqualTo(503);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"Authorization: Bearer ", "Cookie: sid=", "X-Api-Key: "})
+    void aUsersResponseWithoutALifetimeCoversNoError(String login) throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: { stale-while-revalidate: 1h }")) {
+            site.respond("alice's file", "Cache-Control: public, max-age=0\r\nETag: \"1\"\r\n");
+            site.get("/", login + "alice");
+            site.respond(request -> ERROR);
+            assertThat(site.get("/", login + "bob").status()).isEqualTo(503);
+            assertThat(site.get("/").status()).isEqualTo(503);
+        }
+    }
 }

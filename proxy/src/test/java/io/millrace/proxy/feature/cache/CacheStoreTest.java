@@ -45,7 +45,7 @@ final class CacheStoreTest {
             HeaderLines headers = new HeaderLines(List.of());
             Variant variant = new Variant(scope, List.of(), List.of());
             Freshness freshness = Freshness.of(headers, Instant.EPOCH, 0);
-            store.put(url, new StoredResponse(200, headers, freshness, variant, body, 0), () -> false);
+            store.put(url, new StoredResponse(200, headers, freshness, variant, body, Timing.of(0, 0)), () -> false);
             body.release();
         }
         while (!maintenance.isEmpty()) {

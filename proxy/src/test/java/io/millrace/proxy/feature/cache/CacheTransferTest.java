@@ -10,7 +10,9 @@ import io.millrace.proxy.traffic.wire.HeaderName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(CleanState.class)
 @ExpectedLog("too large to copy")
@@ -58,7 +62,8 @@ class CacheTransferTest {
                 new Variant.Scope(route, "app", true, "x-host:b\n"), List.of(HeaderName.of("Lang")), List.of(language));
         old.put(
                 url,
-                new StoredResponse(203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, length),
+                new StoredResponse(
+                        203, headers, new Freshness(true, true, 1, 2, 3, 4), variant, body, new Timing(length, 5, 6)),
                 () -> false);
         body.release();
     }
@@ -143,5 +148,36 @@ class CacheTransferTest {
         put("a/changed", "route", "en", 11);
         sender.sendRemovals(this::deliver);
         assertThat(copiedUrls()).containsOnly("a/kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Cache-Control   | public, max-age=60            | 60 | true
+            Cache-Control   | max-age=0                     | 0  | true
+            ETag            | a                             | -1 | true
+            Cache-Control   | public, max-age=0             | 0  | false
+            Cache-Control   | public                        | -1 | false
+            Cache-Control   | no-store;                     | -1 | false
+            Cache-Control   | public; max-age=0             | -1 | false
+            Cache-Control   | max-age=60, must-revalidate;  | 60 | false
+            X-Accel-Expires | 0                             | -1 | false
+            """)
+    void aHeadOfVersion1IsTakenOnlyIfItCannotBePersonal(String name, String value, long lifetime, boolean taken)
+            throws IOException {
+        byte[] head = CacheTransfer.writeHead(
+                        "a/",
+                        new StoredResponse(
+                                200,
+                                new HeaderLines(List.of(new HeaderLines.Line(name, value))),
+                                new Freshness(true, value.matches("public(,.*)?"), lifetime, 0, -1, -1),
+                                new Variant(new Variant.Scope("route", "app", true, ""), List.of(), List.of()),
+                                StoredBody.begin(old.memory, 0),
+                                Timing.of(0, 0)))
+                .array();
+        int version1Bytes = head.length - 1 - 2 * Long.BYTES;
+
+        assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head, 0, version1Bytes)))
+                        != null)
+                .isEqualTo(taken);
     }
 }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +36,14 @@ final class FreshnessTest {
             Cache-Control: max-age=99999999999999999999              | 2147483648 | 2
             Cache-Control: max-age=60~Age: 10~Date: AT 00:00:55 GMT  | 60         | 12
             Cache-Control: max-age=60~Age: 10~Date: AT 00:00:30 GMT  | 60         | 30
-            Cache-Control: max-age=60~Age: 1.5                       | 60         | 2147483648
+            Cache-Control: max-age=60~Age: 1.5                       | 60         | 2
+            Cache-Control: max-age=60~Age: abc                       | 60         | 2
+            Cache-Control: max-age=60~Age: -5                        | 60         | 2
+            Cache-Control: max-age=60~Age: 0, 0                      | 60         | 2
+            Cache-Control: max-age=60~Age: 0~Age: 7200               | 60         | 2
+            Cache-Control: max-age=60~Age: 7200, 0                   | 60         | 7202
+            Cache-Control: public; max-age=60                        | 0          | 2
+            Cache-Control: a="max-age=1; no-cache", max-age=60       | 60         | 2
             Expires: AT 00:02:00 GMT~Date: AT 00:00:30 GMT           | 90         | 30
             Expires: 0                                               | 0          | 2
             """)
@@ -68,6 +79,22 @@ final class FreshnessTest {
             Freshness freshness =
                     of("Age: " + noise + "~Expires: " + noise + "~Cache-Control: " + noise + "~Cache-Control: private");
             assertThat(freshness.shareable()).as("seed %d", seed).isFalse();
+        }
+    }
+
+    @Test
+    void aRestrictionCountsBesideAnySeparator() {
+        for (long seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            List<String> items = new ArrayList<>(
+                    List.of("public", "max-age=60", "a=\"b\"", random.nextBoolean() ? "Private" : "no-store"));
+            Collections.shuffle(items, random);
+            String header = items.stream()
+                    .map(item -> item + text(random, ",; \t", 1 + random.nextInt(2)))
+                    .collect(Collectors.joining());
+            assertThat(of("Cache-Control: " + header).shareable())
+                    .as("seed %d: %s", seed, header)
+                    .isFalse();
         }
     }
 

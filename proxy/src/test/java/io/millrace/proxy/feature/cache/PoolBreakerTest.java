@@ -15,7 +15,8 @@ final class PoolBreakerTest {
         HeaderLines headers = new HeaderLines(List.of());
         Variant variant = new Variant(new Variant.Scope("route", "pool", false, ""), List.of(), List.of());
         StoredBody body = StoredBody.begin(new CacheMemory(1024, bytes -> {}), 0);
-        return new StoredResponse(200, headers, Freshness.of(headers, Instant.EPOCH, 0), variant, body, 0);
+        return new StoredResponse(
+                200, headers, Freshness.of(headers, Instant.EPOCH, 0), variant, body, Timing.of(0, 0));
     }
 
     @Test
