@@ -77,6 +77,7 @@ class ArchitectureTest {
     private static final Set<String> CLOCK_READERS = Set.of(ROOT + "net.loop.NanoClock", ROOT + "net.loop.WallClock");
 
     private static final Set<String> NETTY_FOR_ALL = Set.of(
+            "io.netty.util.collection.LongObjectHashMap",
             "io.netty.buffer.ByteBuf",
             "io.netty.buffer.ByteBufAllocator",
             "io.netty.channel.EventLoop",

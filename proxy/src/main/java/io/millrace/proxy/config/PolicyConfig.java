@@ -10,6 +10,7 @@ public interface PolicyConfig {
     /** How a policy refuses requests. */
     enum Protection {
         NONE,
+        /** Limits the rate of requests, or their number at one time. */
         RATE_LIMIT,
         /** Refuses some clients, or all. */
         DENY,

@@ -212,7 +212,7 @@ final class RouteWarnings {
         guarded.policies().byType().forEach((type, guard) -> {
             PolicyConfig like = own.byType().get(type);
             boolean covered = like != null && (like.isOff() || like.equals(guard));
-            boolean limited = guard.protection() == Protection.RATE_LIMIT && kinds.contains(Protection.RATE_LIMIT);
+            boolean limited = guard.protection() == Protection.RATE_LIMIT && like != null;
             if (guard.protects() && !covered && !limited) {
                 keys.add(type.key().name());
             }

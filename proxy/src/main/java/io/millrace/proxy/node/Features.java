@@ -35,6 +35,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.policy.files.StaticSpec(),
             new io.millrace.proxy.feature.policy.access.RouteAccessSpec(),
             new io.millrace.proxy.feature.policy.ratelimit.RateLimitSpec(),
+            new io.millrace.proxy.feature.policy.concurrency.ConcurrencyLimitSpec(),
             new io.millrace.proxy.feature.policy.auth.AuthSpec(),
             new io.millrace.proxy.feature.policy.maxbody.BodyLimitSpec(),
             new io.millrace.proxy.feature.policy.rewrite.RewriteSpec(),

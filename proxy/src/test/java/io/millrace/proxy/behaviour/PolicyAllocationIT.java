@@ -40,6 +40,7 @@ class PolicyAllocationIT {
                     "rewrite: { prefix: /v2, host: inner }",
                     "response-cookies: { secure: true, same-site: lax }",
                     "rate-limit: { by: source, rate: 1000000/s }",
+                    "concurrency-limit: { max: 1 }",
                     "max-body: 1MiB"));
 
             assertThat(withPolicies).isLessThan(plain + OBJECT_BYTES);

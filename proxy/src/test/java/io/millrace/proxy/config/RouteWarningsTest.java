@@ -58,6 +58,7 @@ final class RouteWarningsTest {
             path: =/a > pool: p, ALLOW & host: '*.test' > split: [ { pool: p } ]    : "*.test/a" bypasses this route's access
             host: '*.test', path: /a/b > DENY & host: b.c.test, path: /a > static: . : "b.c.test/a/b"
             path: /login > pool: p, rate-limit: { rate: 1/s } & host: b > pool: p   : route's rate-limit
+            path: /a > pool: p, concurrency-limit: { max: 1 } & host: b > pool: p, rate-limit: { rate: 9/s }   : route's concurrency-limit
             path: /a > DENY & host: b > pool: p & host: b, path: =/a > DENY         : "b/a/x"
             path: /a > DENY & host: b > pool: p, access: { deny: 192.0.2.1 }        : "b/a"
             path: /admin > AUTH & path-regex: '\\.(php|cgi)$' > pool: p              : "/admin/x.php"

@@ -548,6 +548,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     private void end(boolean reuseUpstream) {
+        request.end();
         backend.end();
         recorder.end();
         release(reuseUpstream);
@@ -582,6 +583,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
 
     /** The connection it was switched to has ended. */
     void tunnelEnded(Relay tunnel) {
+        request.end();
         backend.end();
         if (tunnel.endedByOrNull() != null) {
             recorder.endedBy(tunnel.endedByOrNull(), Phase.DATA);
@@ -599,6 +601,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
                 tunnel,
                 bond.outcomeOrNull(),
                 bond.inUseOrNull());
+        request.end();
         backend.end();
         return new Relayed(accepted, target, new TunnelRequest(drainNanos, recorder.detach()), tunnel.detach());
     }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,7 @@ public final class Request {
     private boolean authenticated;
     private Map<String, String> claims = Map.of();
     private @Nullable List<String> responseCookies;
+    private @Nullable EndActions endActions;
 
     /** The headers from this index on were added by header edits. */
     private int firstEdit;
@@ -117,6 +119,21 @@ public final class Request {
         if (cancelled != null) {
             pause = null;
             cancelled.cancel();
+        }
+    }
+
+    /** Has {@code action} called once with {@code argument}, however the request ends. A tunnel is part of it. */
+    public void onEnd(LongConsumer action, long argument) {
+        if (endActions == null) {
+            endActions = new EndActions();
+        }
+        endActions.add(action, argument);
+    }
+
+    /** The request is over. A second call does nothing. */
+    public void end() {
+        if (endActions != null) {
+            endActions.run();
         }
     }
 

@@ -14,7 +14,7 @@ public interface RequestFilter {
         return false;
     }
 
-    /** Whether it is a rate limit, which also counts requests that a backend may read as its route's. */
+    /** Whether it is a rate or concurrency limit, which also counts requests that a backend may read as its route's. */
     default boolean limitsRate() {
         return false;
     }

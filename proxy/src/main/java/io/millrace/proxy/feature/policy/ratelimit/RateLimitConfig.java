@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
 import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.traffic.policy.LimitKey;
+import io.millrace.proxy.traffic.policy.LimitKey.By;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -15,16 +17,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record RateLimitConfig(By by, @Nullable String name, int requests, Duration period, int burst, int maxKeys, Scope scope)
         implements PolicyConfig {
-
-    /** What requests are counted by. */
-    public enum By {
-        SOURCE,
-        ROUTE,
-        HEADER,
-        COOKIE,
-        QUERY,
-        CLAIM
-    }
 
     /** Whose requests count together. */
     public enum Scope {
@@ -51,7 +43,7 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
     public String describe() {
         return "rate-limit: " + requests + " requests in "
                 + (period.toMillis() % 1000 == 0 ? period.toSeconds() + "s" : period.toMillis() + "ms") + ", burst "
-                + burst + ", by " + by.name().toLowerCase(Locale.ROOT) + (name == null ? "" : " " + name)
+                + burst + ", by " + LimitKey.describe(by, name)
                 + (scope == Scope.CLUSTER ? ", scope cluster" : "");
     }
 }

@@ -2,9 +2,7 @@ package io.millrace.proxy.feature.policy.ratelimit;
 
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.KeyOn;
-import io.millrace.proxy.config.KeyOnType;
 import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.LogPart;
 import io.millrace.proxy.config.Quantities;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Refused;
@@ -16,9 +14,10 @@ import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.OnDemandThread;
-import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.By;
 import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.Scope;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.traffic.policy.LimitKey;
+import io.millrace.proxy.traffic.policy.LimitKey.By;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -42,15 +41,6 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
 
     private record Rate(int requests, Duration period) {}
 
-    private static final Key<String> CLAIM = Key.optional(
-            "claim", LogPart.Claim.nameType(), "none", "This claim of the token that auth.jwt has verified");
-
-    private static final Key<KeyOn<By>> BY = Key.optional(
-            "by",
-            new KeyOnType<>(By.class, List.of(By.SOURCE, By.ROUTE), List.of(CLAIM)),
-            "source",
-            "What has its own limit: each client address (IPv6 by /64), the whole route or listener, or each value of"
-                    + " a header, cookie, query parameter or claim. A request without that value counts by its address");
     private static final Key<Rate> RATE = Key.required(
             "rate",
             Scalars.text(RATE_EXPECTED, 32, RATE_FORM.pattern(), RateLimitSpec::rate)
@@ -72,7 +62,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
 
     private static final Key<Values> KEY = Key.optional(
             "rate-limit",
-            new Section(List.of(BY, RATE, BURST, SCOPE, MAX_KEYS)),
+            new Section(List.of(LimitKey.BY, RATE, BURST, SCOPE, MAX_KEYS)),
             "none",
             "Respond 429 to requests above a rate. On a route, off skips the listener's" + " (http only)");
 
@@ -93,7 +83,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
 
     @Override
     public RateLimitConfig build(Values limit) {
-        KeyOn<By> by = Objects.requireNonNullElse(limit.of(BY), new KeyOn<>(By.SOURCE, null));
+        KeyOn<By> by = LimitKey.read(limit);
         Rate rate = limit.of(RATE);
         int burst = Objects.requireNonNullElse(limit.of(BURST), rate.requests());
         return new RateLimitConfig(
@@ -115,8 +105,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
 
     @Override
     public boolean usesClaims(Values limit) {
-        KeyOn<By> by = limit.of(BY);
-        return by != null && by.on() == By.CLAIM;
+        return LimitKey.read(limit).on() == By.CLAIM;
     }
 
     @Override

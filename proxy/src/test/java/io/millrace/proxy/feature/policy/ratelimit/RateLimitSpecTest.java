@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.config.ConfigReaderTest;
 import io.millrace.proxy.config.GuardSpecsTest;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.traffic.policy.LimitKey;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +46,7 @@ final class RateLimitSpecTest {
 
         assertThat(route.policies().all())
                 .containsExactly(new RateLimitConfig(
-                        RateLimitConfig.By.SOURCE,
+                        LimitKey.By.SOURCE,
                         null,
                         requests,
                         Duration.ofSeconds(seconds),

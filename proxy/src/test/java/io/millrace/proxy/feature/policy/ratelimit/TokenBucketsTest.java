@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.ratelimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.traffic.policy.LimitKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +21,7 @@ final class TokenBucketsTest {
     private TokenBuckets buckets(int perSecond, int burst) {
         return new TokenBuckets(
                 new RateLimitConfig(
-                        RateLimitConfig.By.SOURCE,
+                        LimitKey.By.SOURCE,
                         null,
                         perSecond,
                         Duration.ofSeconds(1),

@@ -1,19 +1,19 @@
-package io.millrace.proxy.feature.policy.ratelimit;
+package io.millrace.proxy.traffic.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.By;
 import io.millrace.proxy.testing.RequestHeads;
+import io.millrace.proxy.traffic.policy.LimitKey.By;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class RateLimitKeyTest {
+final class LimitValueTest {
 
     /** {@code text} is a query, or header lines with a bar between them. */
     private static long key(By by, String text) {
-        return new RateLimitKey(by, "a-b")
+        return new LimitValue(by, "a-b")
                 .of(
                         by == By.QUERY
                                 ? RequestHeads.of("GET /?" + text, "h")
@@ -27,7 +27,7 @@ final class RateLimitKeyTest {
         "COOKIE, Cookie: a-b=v, Cookie: x=1|Cookie: y; a-b = \"%76\" ;"
     })
     void spellingsOfAValueShareAKey(By by, String plain, String other) {
-        assertThat(key(by, other)).isEqualTo(key(by, plain)).isNotEqualTo(RateLimitKey.NONE);
+        assertThat(key(by, other)).isEqualTo(key(by, plain)).isNotEqualTo(LimitValue.NONE);
         assertThat(key(by, plain + "w")).isNotEqualTo(key(by, plain));
     }
 
@@ -43,7 +43,7 @@ final class RateLimitKeyTest {
         "COOKIE, Cookie: a-b=v|Cookie: a-b=w"
     })
     void aMissingEmptyOrRepeatedValueIsNoKey(By by, String text) {
-        assertThat(key(by, text)).isEqualTo(RateLimitKey.NONE);
+        assertThat(key(by, text)).isEqualTo(LimitValue.NONE);
     }
 
     @Test

@@ -1,10 +1,9 @@
-package io.millrace.proxy.feature.policy.ratelimit;
+package io.millrace.proxy.traffic.policy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.backend.balance.HashKey;
-import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.By;
-import io.millrace.proxy.traffic.policy.QueryParameters;
+import io.millrace.proxy.traffic.policy.LimitKey.By;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Arrays;
@@ -13,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header, cookie or query parameter that a rate limit counts by, as a hash. Immutable.
+ * The header, cookie or query parameter that a limit counts by, as a hash. Immutable.
  *
  * <p>Spellings that backends read as the same value have the same hash. A request with no value, an empty one or
  * several has no key: backends disagree on which of several counts.
  */
 @NullMarked
-final class RateLimitKey {
+final class LimitValue {
     static final long NONE = 0;
 
     private static final HeaderName COOKIE = HeaderName.of("Cookie");
@@ -29,7 +28,7 @@ final class RateLimitKey {
     private final byte[] nameBytes;
     private final HeaderName header;
 
-    RateLimitKey(By by, String name) {
+    LimitValue(By by, String name) {
         this.by = by;
         this.nameBytes = name.getBytes(ISO_8859_1);
         this.name = QueryParameters.decode(nameBytes, 0, nameBytes.length);

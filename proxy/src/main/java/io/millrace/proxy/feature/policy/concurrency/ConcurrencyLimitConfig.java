@@ -1,0 +1,21 @@
+package io.millrace.proxy.feature.policy.concurrency;
+
+import io.millrace.proxy.config.KeyOn;
+import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.traffic.policy.LimitKey;
+import org.jspecify.annotations.NullMarked;
+
+/** A limit of {@code max} requests in progress for each key. */
+@NullMarked
+record ConcurrencyLimitConfig(KeyOn<LimitKey.By> by, int max) implements PolicyConfig {
+
+    @Override
+    public Protection protection() {
+        return Protection.RATE_LIMIT;
+    }
+
+    @Override
+    public String describe() {
+        return "concurrency-limit: " + max + " at once, by " + LimitKey.describe(by.on(), by.name());
+    }
+}
