@@ -1,12 +1,10 @@
 package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.Fetch;
 import io.millrace.proxy.traffic.http.Interception;
-import io.millrace.proxy.traffic.policy.InternalRedirect;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.HeaderName;
@@ -22,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * One GET or HEAD request on a route with a cache: it is served from a stored response, from another request's fill, or from
  * a fill of its own.
  *
- * <p>Threading: the worker of the client's connection. Limits: it waits for {@value #MAX_JOINS} fills of others at most.
+ * <p>Threading: the worker of the client's connection. Limits: it waits for {@value #MAX_JOINS} fills of others at most,
+ * and in all for a second longer than it takes one to become overdue.
  */
 @NullMarked
 final class CacheLookup implements Interception.Handler, Fill.Owner {
@@ -30,8 +29,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     /** The first response may turn out to vary, or to be for another kind of user. */
     private static final int MAX_JOINS = 2;
 
-    /** A backend that takes longer counts as failing for a request that a stale response can serve. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** When a fill is overdue, one of its followers starts the next. The others give that one this long. */
+    private static final long SECOND_CHANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String HIT = RouteCache.NAME + "; hit";
     private static final String IF_ERROR = "; detail=stale-if-error";
@@ -46,7 +45,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
 
     private @Nullable Fill fill;
     /** Its callback at another request's fill. */
-    private @Nullable Consumer<Fill.Result> waiter;
+    private @Nullable Consumer<FillEvent> waiter;
 
     private @Nullable Fetch relayed;
     private @Nullable StoredSender sender;
@@ -57,8 +56,10 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private List<HeaderName> vary = List.of();
 
     private int joins;
-    /** Whether its own fill has asked for the whole response in place of the client's range. */
-    private boolean rangeRemoved;
+    /** When it stops waiting for other requests; set at the first join. */
+    private long waitEndNanos;
+    /** Whether it has given up on a fill that goes on. */
+    private boolean impatient;
 
     private CacheLookup(RouteCache route, Request policyRequest, Pool pool) {
         this.route = route;
@@ -119,13 +120,13 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
             return tryServe(stored, CacheOutcome.HIT, HIT, "");
         }
         PoolBreaker breaker = breaker();
-        boolean poolFails = breaker.open() || !pool.canServe();
-        boolean onError = (poolFails || stored.failing) && stored.coversError(config, nowNanos);
+        boolean poolFails = breaker.open(nowNanos) || !pool.canServe();
+        boolean onError = (poolFails || stored.failedRecently(nowNanos)) && stored.coversError(config, nowNanos);
         if (!onError && !(accepted && leftNanos + config.whileRevalidateNanos(stored.freshness) > 0)) {
             return false;
         }
-        if (store.fills.find(key()) == null && breaker.tryRefresh(stored, poolFails, nowNanos)) {
-            new Fill(route, request, key(), client.worker()).refreshInBackground(client, stored);
+        if (store.fills.find(key(true)) == null && breaker.tryRefresh(stored, poolFails, nowNanos)) {
+            new Fill(route, request, key(true), client.worker()).startInBackground(client, stored);
         }
         return onError
                 ? tryServe(stored, CacheOutcome.STALE_ON_ERROR, HIT, IF_ERROR)
@@ -135,78 +136,118 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     // ---- waiting for a fill
 
     private void fetch(@Nullable StoredResponse stored, long nowNanos) {
-        Fills.Key key = key();
-        boolean unshared = store.fills.isUnshared(request, nowNanos);
-        boolean collapses = !unshared && joins < MAX_JOINS && !request.control().has("no-cache");
+        Fills.Key key = key(stored != null);
+        // The bytes of a later range may be the last to arrive.
+        boolean seeks = Conditions.seeks(client.forwarded());
+        boolean collapses = !seeks
+                && !impatient
+                && joins < MAX_JOINS
+                && !request.control().has("no-cache")
+                && !store.fills.isUnshared(request, nowNanos);
         Fill own = new Fill(route, request, key, client.worker());
         Fill other = !collapses ? null : isGet() ? store.fills.offer(key, own) : store.fills.find(key);
         if (other == null) {
-            boolean whole = stored != null || (isGet() && !unshared);
-            start(own, stored, whole);
-            return;
-        }
-        Consumer<Fill.Result> callback = new Waiter();
-        if (other.join(callback, nowNanos)) {
-            joins++;
-            waiter = callback;
-            await(other, stored);
-        } else {
+            if (impatient || (seeks && store.fills.find(key) != null)) {
+                own.storeNothing();
+            }
+            start(own, stored);
+        } else if (!tryFollow(other, stored, nowNanos)) {
             // That fill has just ended, and may have stored the response.
             lookUp();
         }
     }
 
-    private void start(Fill own, @Nullable StoredResponse stored, boolean whole) {
-        rangeRemoved = whole && client.forwarded().find(Conditions.RANGE) >= 0;
-        await(own, stored);
-        own.start(client, this, stored, whole);
+    private void start(Fill own, @Nullable StoredResponse stored) {
+        fill = own;
+        client.await();
+        own.start(client, this, stored);
     }
 
-    private void await(Fill awaited, @Nullable StoredResponse stored) {
-        fill = awaited;
-        long nowNanos = client.worker().nowNanos();
-        boolean covered = stored != null && stored.coversError(config, nowNanos);
-        client.await(
-                covered ? Math.max(0, awaited.begunNanos() + PATIENCE_NANOS - nowNanos) : PoolTimeouts.NEVER.toNanos());
+    private boolean tryFollow(Fill other, @Nullable StoredResponse stored, long nowNanos) {
+        Waiter callback = new Waiter(nowNanos);
+        if (!other.join(callback, nowNanos)) {
+            return false;
+        }
+        if (joins++ == 0) {
+            waitEndNanos = nowNanos + Fill.patienceNanos(stored) + SECOND_CHANCE_NANOS;
+        }
+        fill = other;
+        waiter = callback;
+        client.awaitOther(Math.max(0, waitEndNanos - nowNanos));
+        return true;
     }
 
-    /** Brings the result of another request's fill to this worker. */
-    private final class Waiter implements Consumer<Fill.Result> {
+    /** Brings the events of another request's fill to this worker. */
+    private final class Waiter implements Consumer<FillEvent> {
+
+        final long sinceNanos;
+
+        Waiter(long sinceNanos) {
+            this.sinceNanos = sinceNanos;
+        }
 
         @Override
-        public void accept(Fill.Result result) {
+        public void accept(FillEvent event) {
             client.worker().tryExecute(() -> {
-                if (equals(waiter)) {
-                    onJoinedResult(result);
+                if (equals(waiter) && sender == null && !tryUse(event, sinceNanos)) {
+                    stopFollowing(event == FillEvent.Delayed.STREAMING);
                 }
             });
         }
     }
 
-    private void onJoinedResult(Fill.Result result) {
-        if (result instanceof Fill.Arrived arrived) {
-            StoredResponse response = arrived.response();
-            vary = response.variant.names();
-            if (fits(response)
-                    && config.lifetimeNanos(response.freshness) > 0
-                    && tryServe(response, CacheOutcome.COLLAPSED, forwarded(arrived.backendStatus()), "; collapsed")) {
-                return;
-            }
-        } else if (tryCoverError(result)) {
-            return;
-        } else if (result instanceof Fill.Failed failed && failed.failure().status() >= 503) {
-            // The pool is at fault, and not the other client's request.
-            fail(failed.failure());
-            return;
+    /** Returns false if the fill is of no use. Another client's error is never passed on: this request may succeed. */
+    private boolean tryUse(FillEvent event, long joinedNanos) {
+        if (event instanceof FillEvent.Begun begun) {
+            StoredResponse response = begun.response();
+            boolean needsBody = isGet() && !Conditions.notModified(client.forwarded(), response);
+            return suits(response, joinedNanos) && (needsBody || tryServeCollapsed(response, response.status));
         }
+        if (event instanceof FillEvent.Arrived arrived) {
+            return suits(arrived.response(), joinedNanos)
+                    && tryServeCollapsed(arrived.response(), arrived.backendStatus());
+        }
+        return tryCoverError(event);
+    }
+
+    /** A response that arrives during the wait is as new as the client can ask for. */
+    private boolean suits(StoredResponse response, long joinedNanos) {
+        vary = response.variant.names();
+        return fits(response)
+                && config.lifetimeNanos(response.freshness) > 0
+                && (response.timing.receivedNanos() - joinedNanos >= 0
+                        || request.accepts(response.ageNanos(joinedNanos), response.leftNanos(config, joinedNanos)));
+    }
+
+    private boolean tryServeCollapsed(StoredResponse response, int backendStatus) {
+        return tryServe(response, CacheOutcome.COLLAPSED, forwarded(backendStatus), "; collapsed");
+    }
+
+    private void stopFollowing(boolean forGood) {
+        impatient = forGood;
         leaveFill();
         lookUp();
     }
 
+    // ---- its own fill
+
+    @Override
+    public void onWholeWanted() {
+        if (fill != null) {
+            new Fill(route, request, key(true), client.worker()).startInBackground(client, null);
+        }
+    }
+
+    @Override
+    public void onOverdue() {
+        if (fill != null) {
+            tryCoverError(FillEvent.Delayed.OVERDUE);
+        }
+    }
+
     @Override
     public boolean tryRelay(Fetch fetch, ResponseHead head, BodyFraming framing) {
-        boolean rangeWanted = rangeRemoved && head.status() == 200 && head.find(InternalRedirect.HEADER) < 0;
-        if (fill == null || rangeWanted || (Fill.isError(head.status()) && fallback() != null)) {
+        if (fill == null || (Fill.isError(head.status()) && fallback() != null)) {
             return false;
         }
         leaveFill();
@@ -218,14 +259,14 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     }
 
     @Override
-    public void onOwnResult(Fill.Result result) {
+    public void onOwnResult(FillEvent result) {
         Fill own = fill;
         if (own == null) {
             return;
         }
         // The body is opened now, before it can overflow. The rest takes a turn of its own, outside the backend's read.
         StoredSender opened =
-                result instanceof Fill.Arrived arrived ? StoredSender.open(client, arrived.response()) : null;
+                result instanceof FillEvent.Arrived arrived ? StoredSender.open(client, arrived.response()) : null;
         sender = opened;
         client.worker().tryExecute(() -> {
             if (own.equals(fill)) {
@@ -234,36 +275,40 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         });
     }
 
-    private void onOwnResultLater(Fill.Result result, @Nullable StoredSender opened) {
-        if (opened != null && result instanceof Fill.Arrived arrived) {
+    private void onOwnResultLater(FillEvent result, @Nullable StoredSender opened) {
+        if (opened != null && result instanceof FillEvent.Arrived arrived) {
             int status = arrived.backendStatus();
             CacheOutcome outcome = status == 304 ? CacheOutcome.REVALIDATED : CacheOutcome.MISS;
             String suffix = arrived.stored() ? "; stored" : "";
             serve(opened, outcome, forwarded(status) + ttl(arrived.response()) + suffix, arrived.age());
         } else if (tryCoverError(result)) {
             return;
-        } else if (result instanceof Fill.Failed failed) {
+        } else if (result instanceof FillEvent.Failed failed) {
             fail(failed.failure());
         } else {
-            // The whole response is too large for the cache, or not for it at all: the backend serves the range.
+            // The stale response that was to replace the error has just been removed.
             leaveFill();
-            start(new Fill(route, request, key(), client.worker()), null, false);
+            start(new Fill(route, request, key(false), client.worker()), null);
         }
     }
 
     @Override
     public boolean onTimeout() {
-        StoredResponse stale = sender == null && fill != null ? fallback() : null;
-        if (stale != null && waiter == null) {
-            breaker().onFailure(stale, client.worker().nowNanos());
+        if (sender != null || fill == null) {
+            return false;
         }
-        return stale != null && tryServeFallback(stale, forwarded);
+        if (waiter != null) {
+            stopFollowing(true);
+            return true;
+        }
+        return tryCoverError(FillEvent.Delayed.OVERDUE);
     }
 
     /** Serves a stale response if the result is an error, and there is one. */
-    private boolean tryCoverError(Fill.Result result) {
-        int status = result instanceof Fill.Unshared unshared ? unshared.backendStatus() : 0;
-        boolean failed = result instanceof Fill.Failed each && each.failure().side() != Side.DOWNSTREAM;
+    private boolean tryCoverError(FillEvent result) {
+        int status = result instanceof FillEvent.Unshared unshared ? unshared.backendStatus() : 0;
+        boolean failed = result == FillEvent.Delayed.OVERDUE
+                || (result instanceof FillEvent.Failed each && each.failure().side() != Side.DOWNSTREAM);
         StoredResponse stale = failed || Fill.isError(status) ? fallback() : null;
         return stale != null && tryServeFallback(stale, failed ? forwarded : forwarded(status));
     }
@@ -331,11 +376,13 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         return client.forwarded().method() == Method.GET;
     }
 
-    private Fills.Key key() {
+    /** Users with different credentials wait for each other only if the response is known to be shared. */
+    private Fills.Key key(boolean shared) {
         return new Fills.Key(
                 request.url(),
                 request.scope(),
-                Variant.of(request.scope(), vary, client.forwarded()).values());
+                Variant.of(request.scope(), vary, client.forwarded()).values(),
+                shared ? 0 : request.credentialsHash(policyRequest));
     }
 
     private PoolBreaker breaker() {

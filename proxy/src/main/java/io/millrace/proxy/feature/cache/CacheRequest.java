@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -91,6 +93,23 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
                 new Variant.Scope(route, pool.name(), request.client().secure(), forwarding),
                 authenticated ? Identity.AUTHENTICATED : cookie ? Identity.COOKIE : Identity.ANONYMOUS,
                 Directives.parse(head.list(CACHE_CONTROL)));
+    }
+
+    /** Mostly different for different users, and 0 without credentials. It only decides who waits for whom. */
+    int credentialsHash(Request request) {
+        if (identity != Identity.AUTHENTICATED) {
+            return 0;
+        }
+        RequestHead head = request.head();
+        int hash = 1 + Objects.hashCode(request.user());
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (head.kind(field) == FieldName.AUTHORIZATION
+                    || COOKIE.matches(head, field)
+                    || isAny(CREDENTIALS, head, field)) {
+                hash = 31 * hash + head.value(field).hashCode();
+            }
+        }
+        return hash;
     }
 
     static String url(RequestHead head) {

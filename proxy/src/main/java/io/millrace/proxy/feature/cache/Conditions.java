@@ -7,6 +7,8 @@ import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +19,42 @@ final class Conditions {
     static final HeaderName IF_NONE_MATCH = HeaderName.of("If-None-Match");
     static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("If-Modified-Since");
     static final HeaderName RANGE = HeaderName.of("Range");
+    static final HeaderName IF_RANGE = HeaderName.of("If-Range");
 
-    private static final HeaderName IF_RANGE = HeaderName.of("If-Range");
+    private static final Pattern CONTENT_RANGE = Pattern.compile("bytes \\d+-\\d+/(\\d{1,18})");
 
     private Conditions() {}
+
+    static void removeValidators(RequestHead request) {
+        remove(request, IF_NONE_MATCH, IF_MODIFIED_SINCE);
+    }
+
+    /** Makes a request ask for the whole response. */
+    static void removeAll(RequestHead request) {
+        remove(request, IF_NONE_MATCH, IF_MODIFIED_SINCE, IF_RANGE, RANGE);
+    }
+
+    private static void remove(RequestHead request, HeaderName... names) {
+        for (int field = 0; field < request.fieldCount(); field++) {
+            for (HeaderName name : names) {
+                if (name.matchesAlias(request, field)) {
+                    request.drop(field);
+                }
+            }
+        }
+    }
+
+    /** Whether it asks for a range that does not start at the first byte. */
+    static boolean seeks(RequestHead request) {
+        String range = request.list(RANGE);
+        return !range.isEmpty() && !range.startsWith("bytes=0-");
+    }
+
+    /** The length of the whole body of which a 206 has one range; -1 if it is unknown. */
+    static long completeLength(HeaderLines partial) {
+        Matcher range = CONTENT_RANGE.matcher(partial.list("Content-Range"));
+        return range.matches() ? Long.parseLong(range.group(1)) : -1;
+    }
 
     static boolean notModified(RequestHead request, StoredResponse response) {
         if (response.status >= 300) {

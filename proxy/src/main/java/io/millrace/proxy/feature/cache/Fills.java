@@ -25,8 +25,13 @@ final class Fills {
     private static final int MARKS = 8192;
     private static final long MARK_SECONDS = 120;
 
-    /** The requests that one fill is expected to serve. {@code values} are those of the Vary that was seen last. */
-    record Key(String url, Variant.Scope scope, List<String> values) {}
+    /**
+     * The requests that one fill is expected to serve.
+     *
+     * @param values those of the Vary that was seen last
+     * @param credentials see {@link CacheRequest#credentialsHash}; 0 once the response is known to be shared
+     */
+    record Key(String url, Variant.Scope scope, List<String> values, int credentials) {}
 
     /** Tells the fills of a URL whether it has been invalidated or purged since they were sent. */
     static final class Watch {

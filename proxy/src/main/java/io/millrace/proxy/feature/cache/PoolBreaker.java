@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A circuit breaker for the refreshes of one pool's stale responses. While it is open, they are served at once, and one of
  * them a second is refreshed in the background. The first response that is no server error closes it.
+ * So does a time without failures, because the backend may have recovered while no client asked.
  *
  * <p>Threading: any thread.
  */
@@ -21,17 +22,21 @@ final class PoolBreaker {
     /** For this long after it has failed, a response lets the others go first. */
     private static final long YIELD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** How long a failure counts. It is longer than the pauses between refreshes, which confirm it. */
+    private static final long FAILURE_NANOS = 3 * RETRY_NANOS;
+
     private static final int FAILURES_TO_OPEN = 5;
 
     /** The responses that have failed since the last success. Guarded by this. */
     private final Set<StoredResponse> failed = new HashSet<>();
 
     private volatile int failures;
+    private volatile long openUntilNanos;
     private volatile @Nullable Long probedNanos;
     private volatile @Nullable Long servedStaleNanos;
 
-    boolean open() {
-        return failures >= FAILURES_TO_OPEN;
+    boolean open(long nowNanos) {
+        return failures >= FAILURES_TO_OPEN && nowNanos - openUntilNanos < 0;
     }
 
     /**
@@ -40,9 +45,22 @@ final class PoolBreaker {
      */
     synchronized void onFailure(StoredResponse stale, long nowNanos) {
         stale.triedNanos = nowNanos;
+        stale.failingUntilNanos = nowNanos + FAILURE_NANOS;
         stale.failing = true;
-        if (!open() && failed.add(stale)) {
+        openUntilNanos = nowNanos + FAILURE_NANOS;
+        if (failures < FAILURES_TO_OPEN && failed.add(stale)) {
             failures = failed.size();
+        }
+    }
+
+    /** A refresh in the background has begun. Recent failures count until it has a result or is overdue. */
+    synchronized void onRefresh(StoredResponse stale, long nowNanos) {
+        long untilNanos = nowNanos + stale.timing.patienceNanos() + RETRY_NANOS;
+        if (stale.failedRecently(nowNanos)) {
+            stale.failingUntilNanos = untilNanos;
+        }
+        if (open(nowNanos)) {
+            openUntilNanos = untilNanos;
         }
     }
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The body of a response in direct memory. One writer appends to it, while clients on any worker read it.
  *
  * <p>A body of unknown length may outgrow what can be stored. It then <em>overflows</em>: it takes no new readers, frees
- * what all readers have passed, and makes the writer wait for the slowest.
+ * what all readers have passed, and makes the writer wait. Only the client that asked for such a body reads it before it
+ * is complete, so no client waits for another.
  *
  * <p>Ownership: reference-counted. The writer has the first reference, and each reader and cache entry has one. The
  * chunks are not pooled, because long-lived buffers would keep a pool's arenas from being freed.
@@ -23,6 +24,8 @@ final class StoredBody {
 
     enum State {
         FILLING,
+        /** Filling, but nothing has arrived for a while. Only {@link Reader#await} reports it. */
+        STALLED,
         COMPLETE,
         BROKEN
     }
@@ -58,6 +61,7 @@ final class StoredBody {
     private volatile State state = State.FILLING;
     private volatile long available;
     private volatile boolean overflowed;
+    private volatile boolean stalled;
 
     // Guarded by this. The chunks in use are those after `origin`.
     private final List<Reader> readers = new ArrayList<>(0);
@@ -101,6 +105,7 @@ final class StoredBody {
 
     /** Consumes the next {@code bytes} of {@code source}. Readers that wait learn of them at {@link #flush}. */
     void append(ByteBuf source, int bytes) {
+        stalled = false;
         long end = available + bytes;
         for (long at = available; at < end; at = available) {
             Chunk chunk = chunkAt(at);
@@ -142,6 +147,12 @@ final class StoredBody {
                 reader.wake.run();
             }
         }
+    }
+
+    /** Reports to the readers that nothing has arrived for a while. */
+    void stall() {
+        stalled = true;
+        flush();
     }
 
     /** Whether the writer has to wait for readers. If so, {@code resume} runs once on a reader's thread. */
@@ -250,6 +261,15 @@ final class StoredBody {
             this.wake = wake;
         }
 
+        long position() {
+            return position;
+        }
+
+        /** A second place, at the start of a body of known length. It is valid while this one is, and is not closed. */
+        Reader fromStart() {
+            return new Reader(origin, wake);
+        }
+
         /** The next bytes, which are valid until {@link #skip} passes them; null if there are none now. */
         @Nullable
         ByteBuf peek(long maxBytes) {
@@ -277,7 +297,7 @@ final class StoredBody {
         State await() {
             synchronized (StoredBody.this) {
                 waiting = position >= available;
-                return waiting ? state : null;
+                return !waiting ? null : stalled && state == State.FILLING ? State.STALLED : state;
             }
         }
 

@@ -36,6 +36,8 @@ final class StoredResponse {
 
     /** Whether the last attempt to refresh it failed. */
     volatile boolean failing;
+    /** Until when that failure counts. */
+    volatile long failingUntilNanos;
     /** When a refresh last failed, or began in the background. */
     volatile long triedNanos;
 
@@ -78,6 +80,10 @@ final class StoredResponse {
     /** What is left of its lifetime; 0 or less once it is stale. */
     long leftNanos(CacheConfig config, long nowNanos) {
         return config.lifetimeNanos(freshness) - ageNanos(nowNanos);
+    }
+
+    boolean failedRecently(long nowNanos) {
+        return failing && nowNanos - failingUntilNanos < 0;
     }
 
     /** Whether it may take the place of an error. */

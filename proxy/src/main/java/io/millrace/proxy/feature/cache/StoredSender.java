@@ -46,6 +46,12 @@ final class StoredSender {
     /** False before the head is sent, and during a write. */
     private boolean ready;
 
+    private @Nullable BodyResumption resumption;
+    /** A client that streams from another's request tries a request of its own once for a stall, and once for a cut. */
+    private boolean resumesStall;
+
+    private boolean resumesCut;
+
     private StoredSender(Interception client, StoredResponse response) {
         this.client = client;
         this.response = response;
@@ -66,6 +72,8 @@ final class StoredSender {
      */
     void start(String cacheStatus, @Nullable String age, @Nullable LongAdder bytesCounter) {
         servedBytes = bytesCounter;
+        resumesStall = bytesCounter != null;
+        resumesCut = bytesCounter != null;
         RequestHead request = client.forwarded();
         long length = response.body.length();
         boolean notModified = Conditions.notModified(request, response);
@@ -112,6 +120,10 @@ final class StoredSender {
         if (!ready || body == null) {
             return;
         }
+        if (resumption != null && resumption.tookOver()) {
+            resumption.resume();
+            return;
+        }
         ready = false;
         // The request may end in any write, and its reference with it.
         response.body.retain();
@@ -147,6 +159,12 @@ final class StoredSender {
     }
 
     private void write(ByteBuf piece, StoredBody.Reader body) {
+        if (resumption != null) {
+            // It was only a pause.
+            resumption.cancel();
+            resumption = null;
+            resumesStall = true;
+        }
         int bytes = piece.readableBytes();
         client.data(piece, bytes);
         body.skip(bytes);
@@ -158,15 +176,31 @@ final class StoredSender {
 
     /** Acts on why the body had nothing to read. Returns whether sending goes on now. */
     private boolean tryContinue(StoredBody.@Nullable State why) {
-        if (why == StoredBody.State.FILLING) {
-            client.awaitBody();
-            pause();
-        } else if (why == StoredBody.State.BROKEN) {
-            client.fail(Failure.ANSWER_CUT);
-        } else if (why == StoredBody.State.COMPLETE) {
+        if (why == StoredBody.State.COMPLETE) {
             remaining = 0;
         }
-        return why == null || why == StoredBody.State.COMPLETE;
+        if (why == null || remaining == 0) {
+            return true;
+        }
+        boolean cut = why == StoredBody.State.BROKEN;
+        if (resumption == null && (cut ? resumesCut : why == StoredBody.State.STALLED && resumesStall)) {
+            resumesStall = false;
+            resumesCut = !cut;
+            resumption = new BodyResumption(
+                    client, response, Objects.requireNonNull(reader), remaining, this::onResumptionUseless);
+            resumption.start();
+        } else if (resumption == null && cut) {
+            client.fail(Failure.ANSWER_CUT);
+            return false;
+        }
+        client.awaitBody();
+        pause();
+        return false;
+    }
+
+    private void onResumptionUseless() {
+        resumption = null;
+        resumeLater();
     }
 
     private void pause() {
@@ -175,6 +209,9 @@ final class StoredSender {
     }
 
     void close() {
+        if (resumption != null) {
+            resumption.cancel();
+        }
         if (reader != null) {
             reader.close();
             reader = null;

@@ -19,4 +19,12 @@ public interface Carrier {
     default long throttledNanos() {
         return 0;
     }
+
+    /**
+     * The time since the peer last took data from the kernel; {@link Long#MAX_VALUE} if unknown. The kernel may buffer
+     * megabytes, so a slow reader can go on for minutes without a write. Takes a system call.
+     */
+    default long sendIdleNanos() {
+        return Long.MAX_VALUE;
+    }
 }

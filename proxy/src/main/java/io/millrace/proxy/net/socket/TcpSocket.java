@@ -104,6 +104,11 @@ public abstract class TcpSocket implements Carrier {
         return TcpCounts.UNKNOWN;
     }
 
+    @Override
+    public final long sendIdleNanos() {
+        return counts().sendIdleNanos();
+    }
+
     /** Adds the memory of this socket and its queues to the current part of {@code footprint}. */
     public void measure(Footprint footprint) {
         measureBacklog(footprint);

@@ -23,6 +23,11 @@ public interface FramedStream {
     /** Whether data waits for flow control or the socket, here or at its source. */
     boolean waitsToSend();
 
+    /** Whether data waits for a TCP socket alone, with open windows. */
+    default boolean waitsForSocket() {
+        return false;
+    }
+
     /** How much it can send now without queueing. */
     int sendWindowBytes();
 

@@ -109,6 +109,14 @@ public abstract class Http2Stream implements FramedStream {
         return hasUnsent() || awaitsRoom;
     }
 
+    @Override
+    public final boolean waitsForSocket() {
+        return open()
+                && waitsToSend()
+                && sendWindow.bytes() > 0
+                && connection.output.window().bytes() > 0;
+    }
+
     /** What the windows of the stream and its connection allow now. */
     @Override
     public final int sendWindowBytes() {

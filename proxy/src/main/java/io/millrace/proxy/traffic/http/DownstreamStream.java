@@ -68,6 +68,11 @@ interface DownstreamStream {
         return false;
     }
 
+    /** The time since the client last took data that was written earlier; {@link Long#MAX_VALUE} if unknown. */
+    default long sendIdleNanos() {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether the client is one of gRPC, which needs errors in its own form. */
     boolean speaksGrpc();
 

@@ -397,6 +397,12 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         return requestNanos;
     }
 
+    void extendRequestTimeout(long nanos) {
+        if (requestNanos > 0) {
+            requestNanos += nanos;
+        }
+    }
+
     long begunNanos() {
         return begunNanos;
     }
@@ -424,7 +430,11 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         if (state == State.REDIRECTING) {
             return REDIRECT_BODY_NANOS;
         }
-        return state == State.FORWARDING ? backend.idleNanos() : timeouts().streamIdleNanos(settings.clientIdleNanos());
+        if (state == State.FORWARDING) {
+            return backend.idleNanos();
+        }
+        return timeouts()
+                .streamIdleNanos(interception == null ? settings.clientIdleNanos() : interception.streamIdleNanos());
     }
 
     private RouteTimeouts timeouts() {
@@ -469,6 +479,9 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
             moved();
         }
         long leftNanos = idleNanos() - quietNanos();
+        if (leftNanos <= 0 && !backend.awaitsHead()) {
+            leftNanos = idleNanos() - downstream.sendIdleNanos();
+        }
         if (leftNanos > 0) {
             arm(leftNanos);
             return;

@@ -237,6 +237,12 @@ public final class Fetch {
         }
 
         @Override
+        public long sendIdleNanos() {
+            Interception relayed = relayedTo();
+            return relayed != null ? relayed.sendIdleNanos() : Long.MAX_VALUE;
+        }
+
+        @Override
         public void answerEnd(byte @Nullable [] trailers, int trailersLength) {
             Interception relayed = relayedTo();
             if (finish() == State.LISTENED) {

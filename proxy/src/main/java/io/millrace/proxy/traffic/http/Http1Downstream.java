@@ -432,7 +432,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     private boolean takesWhatIsUnsent() {
         long before = unsentBytes;
         unsentBytes = socket.unsentBytes();
-        return unsentBytes > 0 && unsentBytes < before;
+        return unsentBytes > 0 && (unsentBytes < before || socket.sendIdleNanos() < settings.clientIdleNanos());
     }
 
     private boolean hasUnsent() {

@@ -299,6 +299,11 @@ final class Http1ServerStream implements DownstreamStream {
     }
 
     @Override
+    public long sendIdleNanos() {
+        return socket.sendIdleNanos();
+    }
+
+    @Override
     public boolean prepareError(Failure failure) {
         if (answerHeadWritten) {
             if (out.writes() != writesBeforeAnswer) {

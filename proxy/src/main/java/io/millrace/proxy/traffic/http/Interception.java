@@ -32,7 +32,7 @@ public final class Interception {
         /** The client has room for more of the body. */
         void onWritable();
 
-        /** The time of {@link #await}, or of the whole request, is up. Returns whether it has begun a response. */
+        /** The time of {@link #awaitOther}, or of the whole request, is up. Returns false if the handler does nothing. */
         boolean onTimeout();
 
         /** The request is over, however it ended. Called once. */
@@ -51,6 +51,7 @@ public final class Interception {
     private @Nullable ResponseHead response;
     private @Nullable Fetch fetch;
     private byte @Nullable [] affinityCookie;
+    private @Nullable Long awaitsOtherSinceNanos;
     private boolean responding;
     private boolean awaitsBody;
     private boolean open = true;
@@ -132,11 +133,33 @@ public final class Interception {
         http.giveBack(unedited);
     }
 
-    /** Waits for a fetch. {@link Handler#onTimeout} follows after this time, unless the response has begun. */
-    public void await(long nanos) {
+    /** Waits for the client's own fetch, until the timeout of the whole request. */
+    public void await() {
+        beginWait();
+        exchange.arm(PoolTimeouts.NEVER.toNanos());
+    }
+
+    /**
+     * Waits for another client's fetch. {@link Handler#onTimeout} follows after this time, unless the response has begun.
+     * The timeout of the whole request stands still meanwhile, so that a fetch of its own still has all of it.
+     */
+    public void awaitOther(long nanos) {
+        beginWait();
+        awaitsOtherSinceNanos = worker().nowNanos();
+        worker().setDeadline(exchange, nanos);
+    }
+
+    private void beginWait() {
+        endWait();
         exchange.recorder().pool(pool);
-        exchange.arm(nanos);
         http.worker().memory().noteGrowth(forwarded.heldBytes());
+    }
+
+    private void endWait() {
+        if (awaitsOtherSinceNanos != null) {
+            exchange.extendRequestTimeout(worker().nowNanos() - awaitsOtherSinceNanos);
+            awaitsOtherSinceNanos = null;
+        }
     }
 
     /** The client's own fetch has a final head, or has failed. */
@@ -162,6 +185,14 @@ public final class Interception {
         return responder.throttled();
     }
 
+    long sendIdleNanos() {
+        return downstream.sendIdleNanos();
+    }
+
+    long streamIdleNanos() {
+        return pool.timeouts().streamIdle().toNanos();
+    }
+
     // ---- the response
 
     /** Parses a complete HTTP/1.1 head that is given in parts. The caller may edit it before {@link #sendHead}. */
@@ -182,6 +213,7 @@ public final class Interception {
         ResponseHead head = requireNonNull(response);
         response = null;
         BodyFraming framing = head.framing(responder.toHead());
+        endWait();
         exchange.onInterceptorResponding();
         send(head, framing == BodyFraming.UNTIL_CLOSE ? BodyFraming.CHUNKED : framing);
         http.giveBack(head);

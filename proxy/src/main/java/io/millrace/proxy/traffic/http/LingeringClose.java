@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.SocketHandler;
+import io.millrace.proxy.net.socket.TcpCounts;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
@@ -72,15 +73,21 @@ public final class LingeringClose extends Deadline implements SocketHandler {
     /** Waits on while the client still takes what was written before. */
     @Override
     protected void onDeadline() {
-        if (sent && uploadContinues()) {
+        if (sent && (uploadContinues() || deliveryContinues())) {
             worker.setDeadline(this, MAX_LINGER_NANOS);
-        } else if (sent || socket.unsentBytes() >= unsentBytes && !socket.throttled()) {
+        } else if (sent || socket.unsentBytes() >= unsentBytes && !socket.throttled() && !deliveryContinues()) {
             socket.reset();
         } else {
             endUpload();
             unsentBytes = socket.unsentBytes();
             worker.setDeadline(this, MAX_STALL_NANOS);
         }
+    }
+
+    /** Whether the kernel holds the rest of the response for a client that still reads. A reset would discard it. */
+    private boolean deliveryContinues() {
+        TcpCounts counts = socket.counts();
+        return counts.undelivered() && counts.sendIdleNanos() < MAX_STALL_NANOS;
     }
 
     private boolean uploadContinues() {

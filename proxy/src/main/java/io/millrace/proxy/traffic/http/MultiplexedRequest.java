@@ -658,6 +658,12 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         return connection.carrier().throttled() && (!ended || stream.waitsToSend());
     }
 
+    /** Only a stream that waits for the socket moves with it. Other traffic does not keep one with a closed window. */
+    @Override
+    public long sendIdleNanos() {
+        return stream.waitsForSocket() ? connection.carrier().sendIdleNanos() : Long.MAX_VALUE;
+    }
+
     private void startBodyClock() {
         if (settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
             worker.setDeadline(deadline, settings.requestBodyNanos());
@@ -683,7 +689,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     private void checkTaking() {
         int unsent = stream.unsentBytes();
-        if (unsent < unsentBefore || throttled()) {
+        if (unsent < unsentBefore || throttled() || sendIdleNanos() < settings.clientIdleNanos()) {
             unsentBefore = unsent;
             worker.setDeadline(deadline, settings.clientIdleNanos());
         } else {

@@ -8,15 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.cache.CachedSite.Held;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,18 +56,15 @@ final class CacheCollapsingIT {
     }
 
     @Test
-    void followersStreamFromOneRequestEvenAfterItsClientHasLeft() throws Exception {
+    void followersShareOneRequestEvenAfterItsClientHasLeft() throws Exception {
         Held first = begin(6);
-        first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + "Content-Length: 10\r\n\r\n01234");
+        first.connection().send(CHUNKED + chunk("01234"));
+        clients.get(0).reader().responseHead();
         clients.add(site.begin("/"));
-        for (RawClient client : clients) {
-            assertThat(client.reader().responseHead().status()).isEqualTo(200);
-            assertThat(client.readExactly(5)).asString().isEqualTo("01234");
-        }
         clients.remove(0).reset();
-        first.connection().send("56789");
+        first.connection().send(chunk("56789") + chunk(""));
         for (RawClient client : clients) {
-            assertThat(client.readExactly(5)).asString().isEqualTo("56789");
+            assertThat(client.response().text()).isEqualTo("0123456789");
         }
         assertThat(site.get("/").text()).isEqualTo("0123456789");
         assertThat(site.requests).hasSize(1);
@@ -107,23 +102,56 @@ final class CacheCollapsingIT {
 
     @ParameterizedTest
     @CsvSource({"Content-Length: 10, half!", "Transfer-Encoding: chunked, 5~half!~"})
-    void aTruncatedBodyLooksIncompleteToAllAndIsNotStored(String framing, String start) throws Exception {
+    void aTruncatedBodyIsNotStoredAndItsFollowersAskAgain(String framing, String start) throws Exception {
         Held first = begin(2);
         first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + framing + "\r\n\r\n" + start.replace("~", "\r\n"));
-        for (RawClient client : clients) {
-            client.reader().responseHead();
-        }
-        first.connection().halfClose();
-        for (RawClient client : clients) {
-            ByteArrayOutputStream rest = new ByteArrayOutputStream();
-            client.drainTo(rest);
-            assertThat(rest.toByteArray())
-                    .asString()
-                    .doesNotContain("0\r\n\r\n")
-                    .hasSizeLessThan(11);
-        }
+        clients.get(0).reader().responseHead();
         site.respond("whole", FRESH);
-        assertThat(site.get("/").text()).isEqualTo("whole");
+        first.connection().halfClose();
+        ByteArrayOutputStream rest = new ByteArrayOutputStream();
+        clients.get(0).drainTo(rest);
+        assertThat(rest.toByteArray()).asString().doesNotContain("0\r\n\r\n").hasSizeLessThan(11);
+        assertThat(clients.get(1).response().text()).isEqualTo("whole");
+        assertThat(clients.get(2).response().text()).isEqualTo("whole");
+    }
+
+    @ParameterizedTest
+    @Tag("lab")
+    @CsvSource({"false", "true"})
+    void followersLeaveAStuckRequestWhoseLateResponseReplacesNothing(boolean begun) throws Exception {
+        Held first = begin(2);
+        String late = Answers.ok("old", FRESH);
+        int sent = begun ? late.length() - 1 : 0;
+        first.connection().send(late.substring(0, sent));
+        site.respond("new", FRESH);
+        assertThat(clients.get(1).response().text()).isEqualTo("new");
+        assertThat(clients.get(2).response().text()).isEqualTo("new");
+        first.connection().send(late.substring(sent));
+        assertThat(clients.get(0).response().text()).isEqualTo("old");
+        assertThat(clients.get(0).exchange(CachedSite.request("/")).text()).isEqualTo("new");
+    }
+
+    @Test
+    @Tag("lab")
+    void anothersTimeoutLeavesAFollowerItsOwnTime() throws Exception {
+        site.reload(CachedSite.config("", "pool: app, cache: on, timeouts: { request: 2s }"));
+        begin(1);
+        assertThat(clients.get(0).response().status()).isEqualTo(504);
+        Held own = site.nextHeld();
+        assertThat(clients.get(1).silentFor(300)).isTrue();
+        own.connection().send(Answers.ok("own", FRESH));
+        assertThat(clients.get(1).response().text()).isEqualTo("own");
+    }
+
+    @Test
+    void usersWithDifferentCredentialsDoNotWaitForEachOther() throws Exception {
+        clients.add(site.begin("/", "Authorization: alice"));
+        Held poll = site.nextHeld();
+        site.respond("bob's", "Cache-Control: no-store\r\n");
+        clients.add(site.begin("/", "Authorization: bob"));
+        // A follower would get this response.
+        poll.connection().send(Answers.ok("alice's", "Cache-Control: public, max-age=60\r\n"));
+        assertThat(clients.get(1).response().text()).isEqualTo("bob's");
     }
 
     @Test
@@ -162,26 +190,20 @@ final class CacheCollapsingIT {
     }
 
     @Test
-    void aChunkedBodyThatOutgrowsTheCacheStillReachesAllItsReaders() throws Exception {
-        Held first = begin(2);
-        first.connection().send(CHUNKED + chunk("a"));
-        for (RawClient client : clients) {
-            Await.until("the response has begun", () -> hasInput(client));
+    void aClientThatStopsReadingAnOversizedBodyHoldsNoOtherBack() throws Exception {
+        Held first = begin(1);
+        String body = CachedSite.noise(1, 12 << 20);
+        String response = CHUNKED + chunk(body) + chunk("");
+        site.respond(request -> response);
+        try (Background threads = new Background()) {
+            Future<Void> sent = threads.start(() -> {
+                first.connection().send(response);
+                return null;
+            });
+            assertThat(clients.get(1).response().text().equals(body)).isTrue();
+            assertThat(clients.get(0).response().text().equals(body)).isTrue();
+            Background.result(sent);
         }
-        String rest = CachedSite.noise(1, 3 << 20);
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            List<Future<WireResponse>> responses = clients.stream()
-                    .map(client -> threads.submit(() -> client.response()))
-                    .toList();
-            first.connection().send(chunk(rest) + chunk(""));
-            for (Future<WireResponse> response : responses) {
-                assertThat(response.get().text().equals("a" + rest)).isTrue();
-            }
-        } finally {
-            threads.shutdownNow();
-        }
-        assertThat(site.requests).hasSize(1);
         site.respond("small", FRESH);
         assertThat(status(site.get("/"))).contains("uri-miss");
     }
@@ -228,23 +250,12 @@ final class CacheCollapsingIT {
         site.reload(CachedSite.config("", "pool: app, cache: on, timeouts: { client-idle: 500ms }"));
         Held first = begin(1);
         first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + "Content-Length: 2\r\n\r\na");
-        for (RawClient client : clients) {
-            client.reader().responseHead();
-            client.readExactly(1);
-        }
+        clients.get(0).reader().responseHead();
+        clients.get(0).readExactly(1);
         assertThat(clients.get(0).silentFor(1000)).isTrue();
         first.connection().send("b");
-        for (RawClient client : clients) {
-            assertThat(client.readExactly(1)).asString().isEqualTo("b");
-        }
-    }
-
-    private static boolean hasInput(RawClient client) {
-        try {
-            return client.unreadBytes() > 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertThat(clients.get(0).readExactly(1)).asString().isEqualTo("b");
+        assertThat(clients.get(1).response().text()).isEqualTo("ab");
     }
 
     @Test

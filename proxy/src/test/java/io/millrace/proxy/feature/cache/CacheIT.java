@@ -175,21 +175,61 @@ final class CacheIT {
             assertThat(response.status()).isEqualTo(status);
             assertThat(response.text()).isEqualTo(body);
         }
+        assertThat(site.requests).hasSize(1);
+    }
+
+    private static String partial(String range, String body, String headers) {
+        return Answers.ok(body, headers + "Content-Range: bytes " + range + "\r\n")
+                .replace("200 OK", "206 Partial Content");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no-store, 0-, 0-2/3, abc", "no-store, 1-1, 1-1/3, b", "max-age=600, 1-1, 1-1/9999999999, b"})
+    void aRangeOfAResponseThatIsNotStoredTakesOneRequest(String control, String asked, String sent, String body)
+            throws IOException {
+        site.respond(request -> partial(sent, body, "Cache-Control: " + control + "\r\n"));
+        for (int i = 0; i < 2; i++) {
+            assertThat(site.get(path, "Range: bytes=" + asked).text()).isEqualTo(body);
+        }
         assertThat(site.requests)
-                .singleElement()
-                .matches(request -> !request.fields().has("Range"));
+                .hasSize(2)
+                .allMatch(request -> request.fields().has("Range"));
     }
 
     @Test
-    void theBackendServesTheRangeOfAResponseThatIsNotStored() throws IOException {
-        site.respond(request -> request.fields().has("Range")
-                ? "HTTP/1.1 206 Partial Content\r\nContent-Range: bytes 1-1/3\r\nContent-Length: 1\r\n\r\nb"
-                : Answers.ok("abc"));
-        assertThat(site.get(path, "Range: bytes=1-1").text()).isEqualTo("b");
-        assertThat(site.get(path, "Range: bytes=1-1").text()).isEqualTo("b");
-        assertThat(site.requests)
-                .as("only the first request tries the whole response")
-                .hasSize(3);
+    void aRangeWithTheWholeBodyIsStored() throws IOException {
+        site.respond(request -> partial("0-2/3", "abc", FRESH));
+        assertThat(site.get(path, "Range: bytes=0-").fields().one("Content-Range"))
+                .isEqualTo("bytes 0-2/3");
+        WireResponse whole = site.get(path);
+        assertThat(whole).extracting(WireResponse::status, WireResponse::text).containsExactly(200, "abc");
+        assertThat(whole.fields().has("Content-Range")).isFalse();
+        assertThat(site.requests).hasSize(1);
+    }
+
+    @Test
+    void rangesComeFromTheBackendWhileTheWholeResponseIsFetched() throws Exception {
+        site.respond(request -> request.fields().has("Range") ? partial("2-2/3", "c", FRESH) : null);
+        assertThat(site.get(path, "Range: bytes=2-").text()).isEqualTo("c");
+        CachedSite.Held whole = site.nextHeld();
+        whole.connection().sendSeen("HTTP/1.1 200 OK\r\n" + FRESH + "Content-Length: 3\r\n\r\na");
+        assertThat(status(site.get(path, "Range: bytes=2-"))).isEqualTo("fwd=uri-miss; fwd-status=206");
+        whole.connection().send("bc");
+        assertThat(site.get(path).text()).isEqualTo("abc");
+        assertThat(site.requests).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"private, 3", "max-age=600, 2"})
+    void theBackendAnswersAConditionOnAMiss(String control, int requests) throws IOException {
+        String headers = "ETag: \"1\"\r\nCache-Control: " + control + "\r\n";
+        site.respond(request -> request.fields().has("If-None-Match")
+                ? "HTTP/1.1 304 Not Modified\r\n" + headers + "\r\n"
+                : Answers.ok("abc", headers));
+        assertThat(status(site.get(path, "If-None-Match: \"1\""))).isEqualTo("fwd=uri-miss; fwd-status=304");
+        assertThat(site.get(path, "If-None-Match: \"1\"").status()).isEqualTo(304);
+        assertThat(site.get(path).text()).isEqualTo("abc");
+        assertThat(site.requests).hasSize(requests);
     }
 
     @Test

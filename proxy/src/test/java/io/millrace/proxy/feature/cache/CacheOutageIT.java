@@ -11,6 +11,8 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -191,6 +193,44 @@ final class CacheOutageIT {
             site.respond(request -> ERROR);
             assertThat(site.get("/", login + "bob").status()).isEqualTo(503);
             assertThat(site.get("/").status()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void aPageThatTakesItsUsualTimeIsAwaited() throws Exception {
+        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+            for (String version : List.of("1", "2")) {
+                site.hold();
+                try (RawClient client = site.begin("/")) {
+                    Held slow = site.nextHeld();
+                    assertThat(client.silentFor(3_300)).isTrue();
+                    slow.connection()
+                            .send(Answers.ok(version, "Cache-Control: max-age=0\r\nETag: \"" + version + "\"\r\n"));
+                    assertThat(client.response().text()).isEqualTo(version);
+                }
+                site.respond(request -> "HTTP/1.1 304 Not Modified\r\n\r\n");
+                assertThat(site.get("/").text()).isEqualTo(version);
+            }
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void aBackgroundRefreshEndsEvenOnARouteWithoutTimeouts() throws Exception {
+        try (CachedSite site =
+                CachedSite.start("routes: [ { pool: app, timeouts: off, cache: { stale-while-revalidate: 1h } } ]")) {
+            site.respond("old", EXPIRED);
+            site.get("/");
+            site.hold();
+            site.get("/");
+            Held stuck = site.nextHeld();
+            site.respond("new", FRESH);
+            Await.until("the next refresh", () -> text(site, "/").equals("new"));
+            Await.until(
+                    Duration.ofSeconds(90),
+                    () -> "the stuck refresh ends",
+                    () -> stuck.connection().seenEndingOrNull() != null);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,7 @@ final class PoolBreakerTest {
                 Stream.generate(PoolBreakerTest::response).limit(5).toList();
         StoredResponse rare = response();
         broken.forEach(each -> breaker.onFailure(each, 0));
-        assertThat(breaker.open()).isTrue();
+        assertThat(breaker.open(0)).isTrue();
         for (int millis = 0; millis < 20_000; millis += 10) {
             long nowNanos = TimeUnit.MILLISECONDS.toNanos(millis);
             for (StoredResponse each : broken) {
@@ -36,9 +37,26 @@ final class PoolBreakerTest {
             }
             if (millis % 3_000 == 1_500 && breaker.tryRefresh(rare, true, nowNanos)) {
                 breaker.onSuccess(rare);
-                break;
+                assertThat(breaker.open(nowNanos)).isFalse();
+                return;
             }
         }
-        assertThat(breaker.open()).isFalse();
+        fail("the rare page was never refreshed");
+    }
+
+    @Test
+    void failuresAreForgottenUnlessARefreshIsUnderWay() {
+        PoolBreaker breaker = new PoolBreaker();
+        List<StoredResponse> broken =
+                Stream.generate(PoolBreakerTest::response).limit(5).toList();
+        broken.forEach(each -> breaker.onFailure(each, 0));
+        long second = TimeUnit.SECONDS.toNanos(1);
+        assertThat(breaker.open(3 * second)).isFalse();
+
+        breaker.onRefresh(broken.get(0), 2 * second);
+        assertThat(breaker.open(5 * second)).isTrue();
+        assertThat(broken).filteredOn(each -> each.failedRecently(5 * second)).containsExactly(broken.get(0));
+        assertThat(breaker.open(6 * second)).isFalse();
+        assertThat(broken).noneMatch(each -> each.failedRecently(6 * second));
     }
 }

@@ -1,0 +1,40 @@
+package io.millrace.proxy.feature.cache;
+
+import io.millrace.proxy.traffic.http.Failure;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Fill} reports to the requests that wait for it. For a follower, all but {@link Begun} end the wait. */
+@NullMarked
+sealed interface FillEvent {
+
+    /** The head of a response that is being stored. Followers cannot rely on its body yet. */
+    record Begun(StoredResponse response) implements FillEvent {}
+
+    /**
+     * A response in the cache's memory, whose body may be read.
+     *
+     * @param age the backend's Age header, which the client that asked gets as it is
+     * @param stored false for a confirmed response whose new headers are only for the client that asked
+     */
+    record Arrived(
+            StoredResponse response,
+            int backendStatus,
+            @Nullable String age,
+            boolean stored) implements FillEvent {}
+
+    /** A response that is only for the client that asked. */
+    record Unshared(int backendStatus) implements FillEvent {}
+
+    record Failed(Failure failure) implements FillEvent {}
+
+    /** The fill goes on, but is not worth waiting for. */
+    enum Delayed implements FillEvent {
+        /** The head takes far longer than usual, which counts as a failure of the backend. */
+        OVERDUE,
+        /** Nothing more of the body arrives. */
+        STALLED,
+        /** A body of unknown length keeps arriving. */
+        STREAMING
+    }
+}
