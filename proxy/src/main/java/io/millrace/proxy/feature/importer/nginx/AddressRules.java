@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class AddressRules {
 
-    static final List<String> ANYONE = List.of("0.0.0.0/0", "::/0");
+    static final String ANY_IPV4 = "0.0.0.0/0";
+    static final List<String> ANYONE = List.of(ANY_IPV4, "::/0");
 
     /** Without those that an earlier one covers, so that the first match is also the longest. */
     private final List<Map.Entry<Cidr, Boolean>> rules = new ArrayList<>();
@@ -95,6 +97,16 @@ final class AddressRules {
             entries.add(Map.entry(block, rule.name().equals("allow")));
         }
         split(flow, entries, otherwise, next);
+    }
+
+    void denyIpv4() {
+        Cidr all = Objects.requireNonNull(block(ANY_IPV4));
+        rules.removeIf(rule -> covers(all, rule.getKey()));
+        if (allowsOthers) {
+            rules.add(Map.entry(all, false));
+        } else if (blocks(true).isEmpty()) {
+            rules.clear();
+        }
     }
 
     boolean deniesAll() {

@@ -42,11 +42,16 @@ final class BackendHeaders {
         Mapping set = new Mapping();
         Set<String> seen = new HashSet<>();
         String host = target.host();
+        draft.scope().all(target.module() + "_set_header").stream()
+                .filter(header -> header.arg(0).equalsIgnoreCase("Upgrade")
+                        && header.arg(1).isEmpty())
+                .forEach(header -> draft.refuse(
+                        header, "Millrace forwards upgrades; add a route that denies requests with this header"));
         for (Directive header : headers(draft.scope(), target.directive())) {
             String name = header.arg(0);
             NginxText text = draft.text(header.arg(1));
             if (!name.matches(NAME_FORM) || name.matches("(?i)proxy-auth.*")) {
-                draft.context().out().refused(header, "Millrace cannot set this header; delete it");
+                draft.refuse(header, "Millrace cannot set this header; delete it");
             } else if (name.equalsIgnoreCase("Host")) {
                 host = host(draft, header, text, host);
             } else if (!isDefault(draft, name.toLowerCase(Locale.ROOT), text)
@@ -78,7 +83,9 @@ final class BackendHeaders {
         }
         String host = NginxVariables.template(draft.flow(), text, false);
         if (host == null || host.isEmpty()) {
-            draft.differs(header, "Millrace lacks a variable of this value, so the backend gets the client's Host");
+            draft.refuse(
+                    header,
+                    "Millrace lacks a variable of this value, so the client would choose the Host; set rewrite.host");
         } else if (host.contains("%{host}")) {
             draft.differsInGeneral(header, "%{host} keeps the case that the client used");
         }
@@ -108,6 +115,12 @@ final class BackendHeaders {
         String value = text.variable().equals("proxy_host")
                 ? target.host()
                 : NginxVariables.template(draft.flow(), text, false);
+        if (value == null && header.arg(1).contains("ssl_client_")) {
+            draft.refuse(
+                    header,
+                    "the backend would not learn who the client is; have it read Millrace's X-SSL-Client-* headers");
+            return "";
+        }
         if (value == null || value.chars().anyMatch(character -> character < ' ')) {
             draft.differs(
                     header,

@@ -44,13 +44,21 @@ final class FileSearch {
                 continue;
             }
             if (isFixed && !triesRequested && (hasFallback || !isFixedList(paths.subList(i, paths.size())))) {
-                flow.differs(
-                        directive,
-                        "a fixed file before the requested one, such as a maintenance page, is not looked for");
+                context.out()
+                        .refusedGuard(
+                                directive,
+                                "a fixed file before the requested one, such as a maintenance page, is not looked for; delete it from this line");
                 continue;
             }
             triesRequested |= !isFixed;
             if (!inDirectory.isEmpty()) {
+                NginxText bare = path.without(NginxText.of(inDirectory));
+                if (paths.stream().noneMatch(other -> other.equals(bare))) {
+                    context.out()
+                            .refusedGuard(
+                                    directive,
+                                    "nginx serves only index files here, and Millrace would serve all files; check that they are public");
+                }
                 index.addAll(inDirectory.equals("/") ? index(flow.scope) : List.of(inDirectory.substring(1)));
             }
             NginxText name =

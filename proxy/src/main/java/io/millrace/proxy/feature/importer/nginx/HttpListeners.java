@@ -5,10 +5,15 @@ import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Place;
 import io.millrace.proxy.feature.importer.nginx.ServerNameOrder.Named;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,17 +21,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class HttpListeners {
 
-    private static final int DEFAULT_HEAD_BYTES = 64 << 10;
-    private static final int DEFAULT_TARGET_BYTES = 16 << 10;
-    private static final int MAX_HEAD_BYTES = 1 << 20;
-
     private final NginxContext context;
     private final Translation out;
+    private final SharedZones zones;
     private final Map<NginxScope, ServerLocations> locations = new HashMap<>();
 
     HttpListeners(NginxContext context) {
         this.context = context;
         this.out = context.out();
+        this.zones = new SharedZones(out);
     }
 
     void write(ListenSocket socket) {
@@ -37,7 +40,7 @@ final class HttpListeners {
         if (socket.has("ssl") != socket.has("http2")) {
             listener.child("http2").put("enabled", socket.has("http2") ? "on" : "off");
         }
-        connectionSettings(socket.servers().get(0), listener);
+        new ConnectionSettings(context, socket.servers()).writeTo(listener);
         realAddress(socket, listener);
         accessLog(out, socket, listener, "clf");
         RouteList routes = new RouteList(context.limit());
@@ -48,7 +51,10 @@ final class HttpListeners {
                     MatchedRequests.ALL.and(RequestCheck.of(RequestCheck.Subject.HOST, named.hosts()))));
         }
         routes.add(follow(socket, socket.servers().get(0), MatchedRequests.ALL));
-        routes.writeTo(listener);
+        for (String key : List.of("rate-limit", "concurrency-limit")) {
+            zones.place(key, socket, listener, routes.routes().toList());
+        }
+        routes.writeTo(listener, deniedInPaths(socket));
         if (routes.protectsPaths()) {
             out.differs(
                     socket.listen(),
@@ -74,33 +80,54 @@ final class HttpListeners {
     private Place follow(ListenSocket socket, NginxScope scope, @Nullable MatchedRequests requests) {
         ServerLocations own =
                 locations.computeIfAbsent(scope, server -> new ServerLocations(server, out, context.limit()));
+        Directive slashes = scope.find("merge_slashes");
+        if (slashes != null
+                && !scope.isOn("merge_slashes")
+                && (own.all().size() > 1
+                        || scope.reachable().anyMatch(each -> each.name().equals("if")))) {
+            out.refusedGuard(
+                    slashes,
+                    "routes match the path with its slashes merged, so //a takes the route of /a; check that this opens nothing");
+        }
         Place first = new Place();
         first.requests = Objects.requireNonNull(requests);
         RequestFlow flow =
                 new RequestFlow(new NginxServer(scope, own, socket.has("ssl"), socket.port()), context.limit(), first);
         if (socket.has("ssl") && scope.isOn("ssl_reject_handshake")) {
-            flow.end(Mapping.of("respond", Mapping.of("status", 421)));
+            flow.end(RouteWriter.responding(421));
         } else {
-            RequestPhases.follow(context, flow).forEach(end -> RouteWriter.write(context, end));
+            List<RouteDraft> routes = new ArrayList<>();
+            RequestPhases.follow(context, flow).forEach(end -> routes.addAll(RouteWriter.write(context, end)));
+            InexactTest.protect(routes, context);
         }
         return first;
     }
 
-    private void connectionSettings(NginxScope server, Mapping listener) {
-        listener.child("timeouts")
-                .put("request-head", context.values().timeout(server.find("client_header_timeout"), 60))
-                .put("client-idle", context.values().timeout(server.find("keepalive_timeout"), 75));
-        if (server.isOn("underscores_in_headers")
-                || server.value("ignore_invalid_headers", "on").equals("off")) {
-            listener.put("underscore-names", "allow");
-        }
-        Directive buffers = server.find("large_client_header_buffers");
-        long line = buffers == null ? 0 : Math.min(NginxValues.bytes(buffers.arg(1)), MAX_HEAD_BYTES);
-        if (line > DEFAULT_TARGET_BYTES) {
-            listener.child("limits")
-                    .put("head", NginxValues.size(Math.min(Math.max(4 * line, DEFAULT_HEAD_BYTES), MAX_HEAD_BYTES)))
-                    .put("target", NginxValues.size(line));
-        }
+    /**
+     * Expressions for the characters that would route a path otherwise than in nginx. The importer takes {@code .*} for the
+     * whole rest of a path, but it ends at a line feed. And only PCRE counts a vertical tab as white space.
+     */
+    private Set<String> deniedInPaths(ListenSocket socket) {
+        Set<String> denied = new LinkedHashSet<>();
+        socket.servers().stream()
+                .flatMap(NginxScope::reachable)
+                .distinct()
+                .filter(each -> each.name().matches("location|rewrite|if|map"))
+                .forEach(each -> {
+                    String text = Stream.concat(Stream.of(each), each.children(NginxParser.ENTRY).stream())
+                            .flatMap(line -> line.args().stream())
+                            .collect(Collectors.joining(" "));
+                    boolean mayTestPath = !text.matches("(?s)[( ]*\\$(?:host\\b|http_|cookie_|arg_).*");
+                    if (mayTestPath && text.matches("(?s).*\\.[*+][)$].*")) {
+                        denied.add("\\n");
+                        out.differs(each, "a path with %0A gets 403");
+                    }
+                    if (mayTestPath && text.matches("(?s).*\\\\[sS].*")) {
+                        denied.add("\\v");
+                        out.differs(each, "a path with %0B gets 403");
+                    }
+                });
+        return denied;
     }
 
     private void realAddress(ListenSocket socket, Mapping listener) {
@@ -108,6 +135,15 @@ final class HttpListeners {
                 .filter(each -> each.find("set_real_ip_from") != null)
                 .findFirst()
                 .orElse(null);
+        if (server != null
+                && socket.has("proxy_protocol")
+                && socket.hasAddressRules()
+                && socket.servers().stream()
+                        .anyMatch(each -> !each.value("real_ip_header", "").equals("proxy_protocol"))) {
+            out.refusedGuard(
+                    socket.listen(),
+                    "address rules see the address in the PROXY header, and in nginx they do not; check them");
+        }
         if (server == null || server.value("real_ip_header", "").equals("proxy_protocol")) {
             return;
         }
@@ -124,11 +160,17 @@ final class HttpListeners {
                                 .distinct()
                                 .count()
                         == 1;
-        if (!isSame && socket.hasAddressRules()) {
+        if (!isSame && socket.dependsOnAddresses()) {
             out.refusedGuard(
                     header,
                     "all servers of the listener take the client's address from"
                             + " X-Forwarded-For; check that your proxies append to it");
+        } else if (!server.isOn("real_ip_recursive")
+                && socket.hasAddressRules()
+                && trusted.stream().anyMatch(block -> block.contains("/"))) {
+            out.refusedGuard(
+                    header,
+                    "Millrace skips all trusted addresses, as with real_ip_recursive; check that no client is in trusted-proxies");
         } else if (!isSame || !server.isOn("real_ip_recursive")) {
             out.differs(
                     header,

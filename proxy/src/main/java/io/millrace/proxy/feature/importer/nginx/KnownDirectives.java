@@ -21,48 +21,57 @@ final class KnownDirectives {
     private record Rule(Pattern names, String harmlessValue, String text) {}
 
     private static final Pattern TUNING = names("""
-            user worker_\\w+ pid daemon master_process error_log events load_module pcre_jit timer_resolution lock_file
-            working_directory env thread_pool debug_points ssl_engine ssl_object_cache_inheritable quic_\\w+ http3\\w*
-            sendfile\\w* tcp_nopush tcp_nodelay aio\\w* directio\\w* read_ahead output_buffers postpone_output send_lowat
-            \\w+_buffer_size \\w+_buffers \\w+_buffers_size \\w+_buffering \\w+_temp_path \\w+_temp_file_\\w+ \\w+_pool_size
-            \\w+_hash_(?:max|bucket)_size client_body_in_\\w+ open_(?:log_)?file_cache\\w* lingering_\\w+ reset_timedout_connection
-            keepalive keepalive_(?:requests|time|disable|min_timeout) zone resolver_timeout \\w+_socket_keepalive proxy_send_lowat
-            http2_\\w+ spdy_\\w+ log_not_found log_subrequest rewrite_log uninitialized_variable_warn \\w+_log_level log_format
-            server_tokens msie_\\w+ gzip_(?:disable|http_version|proxied|vary|window|hash) (?:brotli|zstd)_(?:comp_level|min_length|window)
-            ssl_(?:session_cache|session_timeout|session_ticket_key|dhparam|ecdh_curve|prefer_server_ciphers|certificate_cache)
-            ssl_(?:stapling_verify|stapling_responder|handshake_timeout|dyn_rec_\\w+) \\w+_ssl_session_reuse preread_timeout
+            user pid daemon master_process error_log events load_module pcre_jit timer_resolution lock_file
+            worker_(?:processes|connections|priority|cpu_affinity|rlimit_core|rlimit_nofile|shutdown_timeout)
+            working_directory env thread_pool debug_points ssl_engine ssl_object_cache_inheritable
+            quic_(?:bpf|gso|retry|host_key|active_connection_id_limit) http3(?:_hq|_max_concurrent_streams|_stream_buffer_size)?
+            sendfile(?:_max_chunk)? tcp_nopush tcp_nodelay aio(?:_write)? directio(?:_alignment)? read_ahead postpone_output send_lowat
+            (?:client_body|proxy|grpc|ssl|preread|subrequest_output|mp4|mp4_max)_buffer_size (?:output|proxy|gzip|gunzip|brotli|zstd)_buffers
+            proxy_(?:busy_buffers_size|(?:request_)?buffering|temp_path|temp_file_write_size|max_temp_file_size)
+            (?:connection|request)_pool_size (?:types|server_names|variables|map|referer|proxy_headers)_hash_(?:max|bucket)_size
+            client_body_(?:temp_path|in_file_only|in_single_buffer) open_log_file_cache open_file_cache(?:_errors|_min_uses|_valid)?
+            lingering_(?:close|time|timeout) reset_timedout_connection (?:proxy|grpc)_(?:socket_keepalive|ssl_session_reuse)
+            keepalive keepalive_(?:requests|time|disable|min_timeout) zone resolver_timeout proxy_send_lowat
+            http2_(?:(?:body_preread|chunk|recv_buffer|max_field|max_header)_size|(?:idle|recv)_timeout|max_requests)
+            http2_(?:push|push_preload|max_concurrent_pushes) spdy_(?:chunk_size|headers_comp)
+            log_not_found log_subrequest rewrite_log uninitialized_variable_warn limit_(?:req|conn)_log_level log_format
+            server_tokens msie_(?:padding|refresh) gzip_(?:disable|http_version|proxied|vary|window|hash) (?:brotli|zstd)_(?:comp_level|min_length|window)
+            ssl_(?:session_cache|session_ticket_key|dhparam|ecdh_curve|prefer_server_ciphers|certificate_cache)
+            ssl_(?:stapling_verify|stapling_responder|dyn_rec_(?:enable|size_lo|size_hi|threshold|timeout)) preread_timeout
             (?:fastcgi|uwsgi|scgi)_(?!pass$)\\w+ proxy_cache_path proxy_protocol_timeout proxy_half_close ntlm
             recursive_error_pages chunked_transfer_encoding proxy_force_ranges proxy_ignore_client_abort
-            autoindex_\\w+ sub_filter_\\w+ ssi_\\w+ charset_\\w+ source_charset override_charset limit_conn_(?:zone|status|dry_run)
+            autoindex_(?:exact_size|format|localtime) sub_filter_(?:last_modified|once|types) charset_(?:map|types) source_charset override_charset
+            ssi_(?:last_modified|min_file_chunk|silent_errors|types|value_length)
             vhost_traffic_status_zone lua_(?:package_c?path|shared_dict|code_cache) status_zone
             """);
 
     private static final Pattern TRANSLATED = names("""
             http stream server upstream location listen server_name map geo split_clients entry if set rewrite return break
-            root alias index try_files internal default_type disable_symlinks error_page limit_except satisfy allow deny
-            auth_basic auth_basic_user_file auth_request auth_request_set limit_req limit_req_(?:zone|status|dry_run)
+            root alias index try_files internal default_type error_page limit_except satisfy allow deny
+            auth_basic auth_basic_user_file auth_request auth_request_set limit_(?:req|conn)(?:_zone|_status|_dry_run)?
+            client_header_buffer_size http2_max_concurrent_streams ssl_session_timeout ssl_handshake_timeout
             limit_rate limit_rate_after client_max_body_size client_header_timeout keepalive_timeout underscores_in_headers
             ignore_invalid_headers large_client_header_buffers set_real_ip_from real_ip_header real_ip_recursive access_log
             add_header add_header_inherit expires more_set_headers more_clear_headers http2 ssl valid_referers
             (?:gzip|brotli|zstd)(?:_types|_static)? gzip_comp_level gzip_min_length
             (?:proxy|grpc)_(?:pass|set_header|hide_header|pass_header|connect_timeout|read_timeout|next_upstream(?:_tries)?)
             (?:proxy|grpc)_ssl_(?:verify|name|server_name|certificate|certificate_key|trusted_certificate)
-            proxy_(?:http_version|redirect|cookie_\\w+|intercept_errors|bind|method|set_body|pass_request_\\w+|no_cache)
-            proxy_cache(?!_purge|_path)\\w* proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
+            proxy_(?:http_version|redirect|cookie_(?:domain|path|flags)|intercept_errors|bind|method|set_body|pass_request_(?:body|headers)|no_cache)
+            proxy_cache_(?:key|bypass|valid|use_stale|methods|min_uses|revalidate|background_update|convert_head|max_range_offset)
+            proxy_cache proxy_cache_lock(?:_age|_timeout)? proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
             ssl_(?:certificate|certificate_key|password_file|protocols|session_tickets|reject_handshake|preread|alpn)
             ssl_(?:verify_client|verify_depth|client_certificate|trusted_certificate|crl)
             least_conn least_time fair random ip_hash hash sticky
             """);
 
     private static final List<Rule> DIFFERENT = rules("""
-            ssl_ciphers ssl_conf_command \\w+_ssl_(?:ciphers|protocols|conf_command|verify_depth) : Millrace uses the ciphers of its TLS profile
+            ssl_ciphers ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command|verify_depth) : Millrace uses the ciphers of its TLS profile
             ssl_stapling = off : no OCSP response is fetched; a certificate's ocsp can name a file
             ssl_stapling_file : not stapled until you name it in the certificate's ocsp
             ssl_early_data = off : clients cannot send early data
-            send_timeout client_body_timeout \\w+_send_timeout \\w+_next_upstream_timeout : Millrace limits silence in both directions together, with stream-idle
-            limit_conn : connections are not limited for each client; see rate-limit and max-connections
-            proxy_(?:upload|download|limit)_rate = 0 : not limited; see bandwidth-groups
-            types : Millrace uses its own media types; set Content-Type in response-headers for others
+            send_timeout (?:proxy|grpc)_(?:send|next_upstream)_timeout : Millrace limits silence in both directions together, with stream-idle
+            client_body_timeout : after this time, a body must keep up the listener's limits.min-body-rate
+            types : Millrace uses its own media types, unless these keep browsers from running files; set Content-Type in response-headers for others
             charset = utf-8 : files are declared as UTF-8, and a backend's Content-Type stays as it is
             etag = on : files always have an ETag
             if_modified_since max_ranges : Millrace follows the rules of HTTP for conditional and range requests
@@ -76,9 +85,8 @@ final class KnownDirectives {
             slice = 0 : the cache fetches whole responses
             mirror mirror_request_body = off : requests are not mirrored; add mirror: { pool: NAME } to the route
             queue : requests above max_conns do not wait; see the pool's limits.queue
-            mp4\\w* flv : files are served as they are, and players seek with range requests
+            mp4 mp4_start_key_frame flv : files are served as they are, and players seek with range requests
             opentracing\\w* otel_\\w+ = off : no traces are sent; see tracing
-            auth_delay : a failed login is answered at once
             """);
 
     private static final List<Rule> REFUSED = rules("""
@@ -88,6 +96,9 @@ final class KnownDirectives {
             dav_\\w+ create_full_put_path empty_gif proxy_store\\w* = off : Millrace only reads files; keep nginx as a backend for this part
             health_check check match : set the pool's health-check by hand
             proxy_cache_purge : use millrace ctl purge
+            proxy_(?:upload|download|limit)_rate = 0 : set response-rate or bandwidth-groups by hand
+            auth_delay = 0s : a failed login gets its response at once; add a rate-limit against password guessing
+            disable_symlinks = off : Millrace follows the links that stay below the root; check that users cannot create any
             auth_jwt\\w* = off : set auth.jwt by hand
             secure_link\\w* auth_ldap\\w* auth_pam\\w* modsecurity\\w* = off : Millrace has no such check; move it to a service for auth.forward
             geoip\\w* : routes cannot match a country; list its networks in access
@@ -95,17 +106,35 @@ final class KnownDirectives {
 
     /** The blocks in which a directive has an effect, for those that must not be dropped anywhere else. */
     private static final Map<Pattern, Pattern> PLACES = Map.of(
-            names("if set rewrite return break try_files"), names("server location if"),
-            names("location"), names("server location"),
-            names("listen server_name"), names("server"),
-            names("proxy_pass grpc_pass"), names("location if limit_except stream-server"),
-            names("allow deny auth_basic auth_request"),
-                    names("http server location limit_except stream stream-server"),
-            names("set_real_ip_from real_ip_header"), names("http server stream stream-server"),
-            names("server"), names("http stream upstream"));
+            names("if set rewrite return break try_files"),
+            names("server location if"),
+            names("limit_req"),
+            names("http server location"),
+            names("location"),
+            names("server location"),
+            names("listen server_name"),
+            names("server"),
+            names("proxy_pass grpc_pass"),
+            names("location if limit_except stream-server"),
+            names("allow deny auth_basic auth_request limit_conn"),
+            names("http server location limit_except stream stream-server"),
+            names("set_real_ip_from real_ip_header"),
+            names("http server stream stream-server"),
+            names("server"),
+            names("http stream upstream"));
 
-    private static final Pattern SERVES_CONTENT =
-            names("\\w+_pass \\w*content\\w* stub_status echo\\w* empty_gif passenger_enabled perl dav_methods");
+    /** The known arguments, for directives whose translation would pass over others. */
+    private static final Map<String, Pattern> ARGUMENTS = Map.of(
+            "listen", names("""
+                    [^\\s]+(?:\\s(?:default(?:_server)? ssl http[23] spdy quic udp proxy_protocol deferred bind reuseport multipath
+                    ipv6only=o(?:n|ff) (?:backlog|rcvbuf|sndbuf|fastopen|so_keepalive|accept_filter)=\\S+)(?!\\S))*+
+                    """),
+            "limit_req", Pattern.compile("(?: ?(?:(?:zone|burst|delay)=\\S+|nodelay))++"),
+            "limit_req_zone", Pattern.compile("(?!.* sync\\b).*"),
+            "large_client_header_buffers", Pattern.compile("[0-9]+ [0-9]{1,9}[kKmM]?"));
+
+    private static final Pattern SERVES_CONTENT = names(
+            "\\w+_pass \\w*content\\w* stub_status \\w+_status_display echo\\w* empty_gif passenger_enabled perl dav_methods");
 
     private KnownDirectives() {}
 
@@ -119,8 +148,19 @@ final class KnownDirectives {
         if (name.equals("include") || isMisplaced) {
             return;
         }
-        if (name.equals("set") && directive.arg(0).equals("$args")) {
-            out.refused(directive, "Millrace keeps the client's query; rewrite.to can add to it");
+        Pattern arguments = ARGUMENTS.get(name);
+        if (arguments != null
+                && !arguments.matcher(String.join(" ", directive.args())).matches()) {
+            out.refusedGuard(
+                    directive,
+                    "has a parameter that the importer does not know; find its equivalent in the manual, or delete it");
+        } else if (name.equals("max_ranges") && directive.arg(0).equals("0")) {
+            out.refusedGuard(directive, "Millrace serves single ranges; add a route that denies requests with Range");
+        } else if (name.equals("types") && FileTypes.isStandard(directive)) {
+            out.translated(directive);
+            directive.children().forEach(out::translated);
+        } else if (name.equals("set") && directive.arg(0).equals("$args")) {
+            out.refusedGuard(directive, "Millrace keeps the client's query; rewrite.to can add to it");
         } else if (TRANSLATED.matcher(name).matches()) {
             out.translated(directive);
             if (directive.args().stream().anyMatch(arg -> arg.matches("(?s).*\\$\\{[A-Z_].*"))) {

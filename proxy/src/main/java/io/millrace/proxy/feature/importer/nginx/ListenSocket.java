@@ -25,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> servers, Set<String> options) {
 
     private static final Set<String> OPTIONS = Set.of("ssl", "http2", "proxy_protocol", "udp");
+    /** The option of a [::] socket that would also get the IPv4 clients, because no other socket takes them all. */
+    static final String IPV6_ONLY = "ipv6only";
+
     private static final String PORT = "(?:[1-9][0-9]{0,4}|\\$\\{\\w+})";
     private static final int MAX_RANGE = 64;
 
@@ -49,6 +52,12 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
         Map<List<Object>, ListenSocket> merged = new LinkedHashMap<>();
         for (ListenSocket socket : byAddress.values()) {
             String address = socket.addresses.get(0);
+            if (address.startsWith("[::]:") && !byAddress.containsKey(":" + socket.port() + socket.has("udp"))) {
+                socket.options.add(IPV6_ONLY);
+            }
+        }
+        for (ListenSocket socket : byAddress.values()) {
+            String address = socket.addresses.get(0);
             String any = (address.startsWith("[") ? "[::]:" : ":") + socket.port();
             ListenSocket wildcard = address.equals(any) ? null : byAddress.get(any + socket.has("udp"));
             if (wildcard == null) {
@@ -56,7 +65,9 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
                 if (same != null) {
                     same.addresses.add(address);
                 }
-            } else if (!wildcard.servers.equals(socket.servers)) {
+            } else if (!wildcard.servers.equals(socket.servers)
+                    || Stream.of("ssl", "proxy_protocol")
+                            .anyMatch(option -> wildcard.has(option) != socket.has(option))) {
                 out.refusedGuard(
                         socket.listen,
                         "Millrace cannot bind one address beside all addresses of a"
@@ -90,6 +101,12 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
                                 + " none in nginx; check the listener's address rules");
             }
         }
+        if (deniesIpv4()) {
+            listener.child("access").put("deny", List.of(AddressRules.ANY_IPV4));
+            out.differs(listen, listener, "[::] also binds IPv4, so access disconnects those clients");
+        } else if (has(IPV6_ONLY)) {
+            out.refusedGuard(listen, "[::] also binds IPv4; keep only IPv6 addresses in proxy-protocol.from");
+        }
         if (has("proxy_protocol")) {
             List<String> trusted = trustedProxies(out);
             listener.child("proxy-protocol").put("from", trusted.isEmpty() ? AddressRules.ANYONE : trusted);
@@ -98,12 +115,25 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
                     listener,
                     "only the addresses in proxy-protocol.from may connect,"
                             + " and the header's address always is the client's");
-            if (trusted.isEmpty() && hasAddressRules()) {
+            if (trusted.isEmpty() && dependsOnAddresses()) {
                 out.refusedGuard(
                         listen, "anyone could claim an allowed address; limit proxy-protocol.from to your proxies");
             }
         }
         return listener;
+    }
+
+    /** With the PROXY protocol, {@code access} sees the address in the header, and so cannot keep IPv4 out. */
+    boolean deniesIpv4() {
+        return has(IPV6_ONLY) && !has("proxy_protocol");
+    }
+
+    /** Whether a client gains anything from claiming another address. */
+    boolean dependsOnAddresses() {
+        return hasAddressRules()
+                || servers.stream()
+                        .anyMatch(server ->
+                                server.reachable().anyMatch(each -> each.name().matches("limit_req|limit_conn")));
     }
 
     /** The {@code set_real_ip_from} of the first server that has any. */
@@ -154,6 +184,7 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
     private static List<String> addresses(Directive listen, Translation out) {
         String text = listen.arg(0)
                 .replaceFirst("^(?:\\*|0\\.0\\.0\\.0)(?::|$)", ":")
+                .replaceFirst("^\\[[0:]+]", "[::]")
                 .replaceFirst("^localhost\\b", "127.0.0.1");
         String address = text.matches(PORT + "(?:-[0-9]+)?")
                 ? ":" + text

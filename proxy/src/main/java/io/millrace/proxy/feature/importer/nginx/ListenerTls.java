@@ -3,10 +3,14 @@ package io.millrace.proxy.feature.importer.nginx;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the {@code tls} of a listener from the settings of all its servers. */
 @NullMarked
@@ -17,9 +21,17 @@ final class ListenerTls {
     static void write(NginxContext context, ListenSocket socket, Mapping listener) {
         Translation out = context.out();
         Mapping tls = listener.child("tls");
+        NginxScope first = socket.servers().get(0);
+        boolean isModern = TlsRestrictions.isModern(first, "ssl");
         Set<Mapping> certificates = new LinkedHashSet<>();
         Set<Mapping> clientAuths = new LinkedHashSet<>();
         for (NginxScope server : socket.servers()) {
+            TlsRestrictions.check(server, "ssl", server.isOn("ssl_verify_client"), out);
+            if (!isModern && TlsRestrictions.isModern(server, "ssl")) {
+                out.refusedGuard(
+                        Objects.requireNonNull(server.find("ssl_protocols")),
+                        "the default server allows TLS 1.2, and a listener has one profile; set tls.profile, or give them separate addresses");
+            }
             List<Directive> keys = server.all("ssl_certificate_key");
             List<Directive> chains = server.isOn("ssl_reject_handshake") ? List.of() : server.all("ssl_certificate");
             Directive password = server.find("ssl_password_file");
@@ -40,12 +52,29 @@ final class ListenerTls {
         } else if (certificates.size() > 1 && socket.servers().size() > 1) {
             out.differs(socket.listen(), tls, "a certificate is chosen by the names in it, not by server_name");
         }
-        NginxScope first = socket.servers().get(0);
+        Directive rejects = first.enabled("ssl_reject_handshake");
+        if (rejects != null) {
+            out.refusedGuard(
+                    rejects,
+                    "unknown-names: refuse still serves a client that sends no server name; check that it may see your certificate and sites");
+        }
+        Directive handshake = first.find("ssl_handshake_timeout");
         Directive protocols = first.find("ssl_protocols");
         tls.put("certificates", List.copyOf(certificates))
                 .put("unknown-names", first.isOn("ssl_reject_handshake") ? "refuse" : null)
-                .put("profile", protocols != null && protocols.args().equals(List.of("TLSv1.3")) ? "modern" : null)
-                .put("tickets", first.value("ssl_session_tickets", "on").equals("off") ? "off" : null)
+                .put("profile", isModern ? "modern" : null)
+                .put("tickets", tickets(socket))
+                .put(
+                        "handshake-timeout",
+                        handshake == null
+                                ? null
+                                : Duration.ofMillis(Math.max(
+                                        100,
+                                        Math.min(
+                                                600_000,
+                                                context.values()
+                                                        .timeout(handshake, 60)
+                                                        .toMillis()))))
                 .put(
                         "client-auth",
                         clientAuths.stream()
@@ -63,6 +92,21 @@ final class ListenerTls {
                     "its servers differ in ssl_verify_client, and a listener"
                             + " has one client-auth; give them separate addresses");
         }
+    }
+
+    /** A ticket is valid for two rotations, of at least a minute each and by default of twelve hours. */
+    private static @Nullable Object tickets(ListenSocket socket) {
+        Duration lifetime = socket.servers().stream()
+                .map(server -> server.value("ssl_session_tickets", "on").equalsIgnoreCase("off")
+                        ? Duration.ZERO
+                        : NginxValues.time(server.value("ssl_session_timeout", "1d")))
+                .map(time -> Objects.requireNonNullElse(time, Duration.ZERO))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        if (lifetime.toMinutes() < 2) {
+            return "off";
+        }
+        return lifetime.toDays() > 0 ? null : Mapping.of("rotation", Duration.ofSeconds(lifetime.toSeconds() / 2));
     }
 
     private static Mapping clientAuth(NginxContext context, NginxScope server) {

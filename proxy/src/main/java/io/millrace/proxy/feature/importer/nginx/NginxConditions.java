@@ -40,21 +40,15 @@ final class NginxConditions {
         NginxVariables variables = context.variables();
         List<String> words = words(condition);
         Split split = new Split();
-        if (words.size() == 2 && words.get(0).matches("-[fdex]") && !denies(condition)) {
+        if (words.size() == 2 && words.get(0).matches("-[fdex]") && !isSwitch(condition)) {
             context.out().differs(condition, "Millrace cannot test for a file, so the block never applies");
             split.no().add(flow);
         } else if (words.size() == 1 || (words.size() == 3 && words.get(1).matches("!?(?:=|~\\*?)|!="))) {
-            int earlier = variables.testsWithoutQuery;
+
             for (Valued subject : variables.resolve(flow, words.get(0))) {
                 split.add(test(subject, words, condition, variables));
             }
-            if (variables.testsWithoutQuery > earlier && denies(condition)) {
-                context.out()
-                        .refusedGuard(
-                                condition,
-                                "a route tests the path of $request_uri without the"
-                                        + " query, and so may deny less; add routes that match the query");
-            }
+
         } else {
             split.unknown().add(flow);
         }
@@ -73,18 +67,14 @@ final class NginxConditions {
         if (pattern == null) {
             return new Split(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(List.of(flow)));
         }
-        if (subject.text().variable().equals("request_uri")
-                && words.size() == 3
-                && (words.get(1).startsWith("!") || mayMatchQuery(pattern))) {
-            variables.testsWithoutQuery++;
-        }
+
         if (subject.text().variable().equals("host")
                 && words.size() == 3
                 && words.get(1).startsWith("~")
                 && usesGroup(condition)) {
             return byName(flow, pattern, condition);
         }
-        Split split = TextTests.split(flow, subject.text(), pattern);
+        Split split = TextTests.split(flow, subject.text(), pattern, condition);
         for (RequestFlow each : split.yes()) {
             noteInexactTest(each, subject.text(), condition);
             if (words.size() == 3) {
@@ -133,14 +123,15 @@ final class NginxConditions {
         }
     }
 
-    /** Whether an expression for $request_uri can find its text in the query. */
-    static boolean mayMatchQuery(TextPattern pattern) {
-        return pattern.simplified().kind() == TextPattern.Kind.REGEX
-                && (!Pcre.isAnchored(pattern.value()) || pattern.value().matches(".*(?:\\.[*+{]|\\[\\^|\\\\[SWD]).*"));
+    /** Whether the file that a block tests for may close the site, as a maintenance page does. */
+    private static boolean isSwitch(Directive condition) {
+        return !condition.children("return").isEmpty()
+                || !condition.children("set").isEmpty()
+                || !words(condition).get(1).matches(".*(?:uri|request_filename).*");
     }
 
     private static boolean denies(Directive condition) {
         return condition.children("return").stream()
-                .anyMatch(each -> each.arg(0).matches("4.."));
+                .anyMatch(each -> each.arg(0).matches("[45].."));
     }
 }

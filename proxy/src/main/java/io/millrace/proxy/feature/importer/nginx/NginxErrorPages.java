@@ -48,7 +48,11 @@ final class NginxErrorPages {
                     .filter(arg -> arg.matches("[3-5][0-9][0-9]"))
                     .toList();
             String file = file(draft, page);
-            if (file == null && !page.equals(draft.flow().errorPage)) {
+            if (file == null && intercepts) {
+                draft.refuse(
+                        page,
+                        "only a file on this machine can replace a backend's error, so clients would see its body; add one to error-pages");
+            } else if (file == null && !page.equals(draft.flow().errorPage)) {
                 draft.differsInGeneral(
                         page,
                         isFallback(page) || !target(page).startsWith("/")

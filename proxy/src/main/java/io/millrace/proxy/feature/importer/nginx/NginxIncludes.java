@@ -27,8 +27,8 @@ final class NginxIncludes {
             Pattern.compile("sites-\\w+|(?:conf|http|stream|vhosts?)\\.d|snippets|servers");
 
     /** Files that come with nginx, a distribution or certbot, and hold nothing that the output needs. */
-    private static final Pattern WITHOUT_EFFECT =
-            Pattern.compile("(?:fastcgi|uwsgi|scgi)_params|fastcgi(?:-php)?\\.conf|options-ssl-nginx\\.conf");
+    private static final Pattern WITHOUT_EFFECT = Pattern.compile(
+            "mime\\.types|(?:fastcgi|uwsgi|scgi)_params|fastcgi(?:-php)?\\.conf|options-ssl-nginx\\.conf");
 
     /** Where distributions keep their {@code load_module} lines. */
     private static final String MODULES = "/(?:etc|usr/share)/nginx/modules(?:-enabled)?/\\*\\.conf";
@@ -78,17 +78,20 @@ final class NginxIncludes {
     List<SourceFile> find(Directive include) throws ImportException {
         String name = include.arg(0);
         String fileName = name.substring(name.lastIndexOf('/') + 1);
-        if (fileName.matches("mime\\.types|koi-\\w+|win-utf")) {
+        if (fileName.matches("koi-\\w+|win-utf")) {
             out.ignored(include);
             return List.of();
         }
         Path relative = path(INSTALLED.matcher(name).replaceFirst(""));
+        boolean hasDirectory = false;
         // A copied tree comes first, so that it is not mixed with this machine's own nginx.
         for (Path candidate : List.of(
                 prefix(mainFile).resolve(relative),
                 mainFile.path().resolveSibling(relative),
                 include.file().path().resolveSibling(relative),
                 path(name).isAbsolute() ? path(name) : Path.of("/etc/nginx").resolve(relative))) {
+            Path directory = path(candidate.toString().replaceFirst("(?s)[^/]*[*?\\[].*", ""));
+            hasDirectory |= Files.isDirectory(directory) && Files.isReadable(directory);
             List<SourceFile> files = read(candidate);
             files.removeIf(file -> SourceFiles.isPattern(name) && file.path().equals(mainFile.path()));
             if (!files.isEmpty()) {
@@ -96,10 +99,10 @@ final class NginxIncludes {
                 return files;
             }
         }
-        return missing(include, fileName);
+        return missing(include, fileName, hasDirectory);
     }
 
-    private List<SourceFile> missing(Directive include, String name) {
+    private List<SourceFile> missing(Directive include, String name, boolean hasDirectory) {
         if (name.equals("proxy_params")) {
             out.differs(include, "not found, so it is taken to pass Host and X-Real-IP, as Debian's does");
             return List.of(new SourceFile(Path.of(name), PROXY_PARAMS));
@@ -108,7 +111,7 @@ final class NginxIncludes {
             out.ignored(include);
         } else if (SourceFiles.isPattern(include.arg(0)) && !dumped.isEmpty()) {
             out.translated(include);
-        } else if (SourceFiles.isPattern(include.arg(0))) {
+        } else if (SourceFiles.isPattern(include.arg(0)) && hasDirectory) {
             out.differs(include, "no file matches here; if some do on the server, import the output of nginx -T");
         } else {
             out.refusedGuard(

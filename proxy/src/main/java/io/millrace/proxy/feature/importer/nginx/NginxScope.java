@@ -64,6 +64,18 @@ final class NginxScope {
                 .toList();
     }
 
+    /** The directives at any depth of this block, and those of the block around it, but not of other servers. */
+    Stream<Directive> reachable() {
+        Stream<Directive> outer = parent == null
+                ? Stream.empty()
+                : parent.block.children().stream().filter(each -> !each.name().equals("server"));
+        return Stream.concat(outer, block.children().stream()).flatMap(NginxScope::withDescendants);
+    }
+
+    private static Stream<Directive> withDescendants(Directive directive) {
+        return Stream.concat(Stream.of(directive), directive.children().stream().flatMap(NginxScope::withDescendants));
+    }
+
     /** The directives of this name in all the blocks, outermost first. */
     List<Directive> accumulated(String name) {
         return parent == null

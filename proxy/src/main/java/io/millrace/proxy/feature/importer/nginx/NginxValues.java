@@ -69,7 +69,7 @@ final class NginxValues {
         if (text.matches("[0-9]{1,9}") && Integer.parseInt(text) >= min && Integer.parseInt(text) <= max) {
             return Integer.parseInt(text);
         }
-        out.refused(directive, "not a number from " + min + " to " + max + "; correct it");
+        out.refusedGuard(directive, "not a number from " + min + " to " + max + "; correct it");
         return min;
     }
 
@@ -110,9 +110,10 @@ final class NginxValues {
 
     private void unreadable(Directive directive, String expected) {
         if (EnvTemplates.occursIn(directive.arg(0))) {
-            out.differs(directive, "nginx's default is used, because the variable is not set; set it and import again");
+            out.refusedGuard(
+                    directive, "nginx's default is used, because the variable is not set; set it and import again");
         } else {
-            out.refused(directive, "not " + expected + "; correct it");
+            out.refusedGuard(directive, "not " + expected + "; correct it");
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -55,9 +56,6 @@ final class NginxVariables {
     private final WorkLimit limit;
     private int nesting;
 
-    /** Counts the tests of $request_uri that the query could change. A denial must not depend on one. */
-    int testsWithoutQuery;
-
     NginxVariables(NginxScope http, WorkLimit limit) {
         this.limit = limit;
         collectAssigned(http.block());
@@ -75,6 +73,11 @@ final class NginxVariables {
             assigned.add(directive.arg(0).replaceAll("\\W", "").toLowerCase(Locale.ROOT));
         }
         directive.children().forEach(this::collectAssigned);
+    }
+
+    /** The variables in an argument, as they are written. */
+    static List<String> references(String argument) {
+        return REFERENCE.matcher(argument).results().map(MatchResult::group).toList();
     }
 
     /** The value of an argument. A variable that differs between requests, such as a map's, splits the flow. */
@@ -116,10 +119,7 @@ final class NginxVariables {
     /** The value of an argument, if it is one text for all requests of the flow. It does not split the flow. */
     @Nullable
     String constant(RequestFlow flow, String argument) {
-        RequestFlow probe = flow.probe("");
-        probe.scope = flow.scope;
-        probe.bindings = flow.bindings;
-        List<Valued> values = resolve(probe, argument);
+        List<Valued> values = resolve(flow.detached(), argument);
         return values.size() == 1 ? values.get(0).text().constant() : null;
     }
 

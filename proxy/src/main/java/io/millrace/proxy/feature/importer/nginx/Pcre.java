@@ -3,7 +3,9 @@ package io.millrace.proxy.feature.importer.nginx;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.RegexType;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.NullMarked;
@@ -30,7 +32,8 @@ final class Pcre {
                 + pcre.replaceAll("(?<!\\\\)\\(\\?[<']([A-Za-z_]\\w*)[>']", "(?P<$1>")
                         .replaceAll("(?<!\\\\)\\\\Z", "\\$")
                         .replaceAll("(?<!\\\\)\\\\([/_])", "$1");
-        return compile(regex) == null ? null : regex;
+        // To PCRE, \v is any vertical white space.
+        return regex.contains("\\v") || compile(regex) == null ? null : regex;
     }
 
     static @Nullable Pattern compile(String regex) {
@@ -45,6 +48,20 @@ final class Pcre {
 
     static String quote(String text) {
         return text.replaceAll("[\\\\^$.|?*+()\\[\\]{}]", "\\\\$0");
+    }
+
+    /** An expression that matches at the start of every text but these. */
+    static String noneOf(List<String> texts) {
+        Map<String, List<String>> rests = new LinkedHashMap<>();
+        texts.stream()
+                .filter(text -> !text.isEmpty())
+                .forEach(text -> rests.computeIfAbsent(
+                                quote(text.substring(0, 1)).replace("-", "\\-"), first -> new ArrayList<>())
+                        .add(text.substring(1)));
+        List<String> choices = new ArrayList<>(texts.contains("") ? List.of() : List.of("$"));
+        choices.add(rests.isEmpty() ? "." : "[^" + String.join("", rests.keySet()) + "]");
+        rests.forEach((first, rest) -> choices.add(first + noneOf(rest)));
+        return "(?:" + String.join("|", choices) + ")";
     }
 
     static String unquote(String literals) {

@@ -66,7 +66,13 @@ final class ProxyRoutes {
             return false;
         }
         Directive dropsQuery = sent == null ? null : sent.keepsQuery() ? draft.flow().dropsQuery : pass;
-        if (dropsQuery != null) {
+        if (dropsQuery != null
+                && sent != null
+                && (dropsQuery.name().equals("rewrite") || !sent.query().parts().isEmpty())) {
+            draft.refuse(
+                    dropsQuery,
+                    "Millrace cannot keep the client's query from the backend; check that it does no harm there");
+        } else if (dropsQuery != null) {
             draft.differs(dropsQuery, "the backend also gets the client's query");
         }
         route.put("pool", Translation.nameOf(pool)).put("rewrite", rewrite);
@@ -75,7 +81,9 @@ final class ProxyRoutes {
         route.put("rewrite", rewrite.isEmpty() ? null : rewrite);
         timeouts(pool);
         retries();
-        cache();
+        if (target.module().equals("proxy")) {
+            new CacheRules(draft).write();
+        }
         cookies();
         internalRedirects();
         draft.differsInGeneral(
@@ -83,8 +91,7 @@ final class ProxyRoutes {
                 "backends always get X-Forwarded-For, -Proto, -Host"
                         + " and X-Request-Id in place of a client's own;"
                         + " behind another proxy, set forwarded.trusted-proxies. An unreachable"
-                        + " backend gives 503, not 502, and Millrace adds no Server header. It forwards TRACE, methods in lower"
-                        + " case, WebSocket upgrades and the X-Accel-* headers that it does not act on");
+                        + " backend gives 503, not 502, and Millrace adds no Server header. It forwards WebSocket upgrades");
         return true;
     }
 
@@ -101,6 +108,12 @@ final class ProxyRoutes {
                         || redirects.stream().anyMatch(each -> each.arg(0).equals("default")));
         boolean hasOwnHost =
                 rewrite.has("host") && !String.valueOf(rewrite.get("host")).contains("%{");
+        explicit.stream()
+                .filter(rule -> narrowsCookies(rule, rewrite))
+                .forEach(
+                        rule -> draft.refuse(
+                                rule,
+                                "Millrace only reverses the route's own rewrite, so cookies would reach more URLs; set their scope in the backend"));
         if (!explicit.isEmpty() || (byDefault && hasOwnHost)) {
             rewrite.put("responses", true);
             explicit.forEach(each ->
@@ -117,6 +130,19 @@ final class ProxyRoutes {
                     target.directive(),
                     "a Location with the backend's own address is not repaired; rewrite.responses does that");
         }
+    }
+
+    private boolean narrowsCookies(Directive rule, Mapping rewrite) {
+        String to = rule.arg(1).replaceFirst(";.*", "");
+        if (rule.name().equals("proxy_cookie_path")) {
+            boolean isReversed = rule.arg(0).equals(rewrite.get("prefix"))
+                    && ServerLocations.name(scope).startsWith(to);
+            return !isReversed && !rule.arg(0).startsWith(to) && !to.equals("/");
+        }
+        String from = rule.arg(0).replaceFirst("^\\.?", ".");
+        return rule.name().equals("proxy_cookie_domain")
+                && (rule.arg(0).startsWith("~")
+                        || (to.contains("$") ? draft.flow().server.name() : to).endsWith(from));
     }
 
     /** The first route of a pool sets the pool's timeouts, and those that need others have their own. */
@@ -152,34 +178,6 @@ final class ProxyRoutes {
         }
     }
 
-    private void cache() {
-        Directive cache = scope.enabled("proxy_cache");
-        Directive key = scope.find("proxy_cache_key");
-        if (cache == null) {
-            return;
-        }
-        if (key != null && key.arg(0).matches("(?s).*\\$\\{?(?:cookie_|http_(?!host)|remote_|binary_).*")) {
-            draft.differs(key, "nothing is cached, because Millrace's key cannot tell users apart");
-            return;
-        }
-        Duration ttl = scope.all("proxy_cache_valid").stream()
-                .filter(valid -> valid.args().size() == 1
-                        || valid.args().contains("200")
-                        || valid.args().contains("any"))
-                .map(valid ->
-                        NginxValues.time(valid.arg(Math.max(0, valid.args().size() - 1))))
-                .filter(time -> time != null && time.toDays() <= 365)
-                .findFirst()
-                .orElse(null);
-        route.child("cache")
-                .put("default-ttl", scope.find("proxy_no_cache") == null ? ttl : null)
-                .put("stale-if-error", scope.isOn("proxy_cache_use_stale") ? null : Duration.ZERO);
-        draft.differsInGeneral(
-                cache,
-                "Millrace caches in memory, by the rules of HTTP and with one"
-                        + " lifetime; other proxy_cache settings do not apply");
-    }
-
     private void cookies() {
         Mapping cookies = new Mapping();
         List<Directive> rules = new ArrayList<>(scope.all("proxy_cookie_flags"));
@@ -191,6 +189,13 @@ final class ProxyRoutes {
                     .skip(1)
                     .flatMap(arg -> Stream.of(arg.toLowerCase(Locale.ROOT).split("; *")))
                     .toList()) {
+                boolean weakens = flag.matches("nosecure|nohttponly|samesite=none")
+                        || (flag.equals("samesite=lax") && "strict".equals(cookies.get("same-site")));
+                if ((flag.contains("$") && !flag.startsWith("/"))
+                        || (weakens && (rules.size() > 1 || !rule.arg(0).matches("~|~\\.\\*|/")))) {
+                    draft.refuse(
+                            rule, "Millrace gives all cookies the same fixed attributes; set these in the backend");
+                }
                 switch (flag) {
                     case "secure", "nosecure" -> cookies.put("secure", flag.equals("secure"));
                     case "httponly", "nohttponly" -> cookies.put("http-only", flag.equals("httponly"));
@@ -208,8 +213,7 @@ final class ProxyRoutes {
 
     /** The internal locations with files, which a backend names in X-Accel-Redirect. */
     private void internalRedirects() {
-        if (scope.all("proxy_ignore_headers").stream()
-                .anyMatch(ignore -> ignore.args().contains("X-Accel-Redirect"))) {
+        if (CacheRules.ignoresHeader(scope, "X-Accel-Redirect")) {
             return;
         }
         List<Mapping> targets = new ArrayList<>();
@@ -236,10 +240,12 @@ final class ProxyRoutes {
             if (file == null || !file.endsWith("/file.bin")) {
                 draft.context()
                         .out()
-                        .refused(
+                        .refusedGuard(
                                 location.own("internal").get(0),
                                 "X-Accel-Redirect can only name files below a prefix; add internal-redirect by hand");
             } else {
+                RouteGuards.refuseSkipped(draft, location, scope);
+                FileTypes.refuseIfRestricted(draft, location);
                 String root = file.replaceFirst("(.)/+file.bin$|^(/)file.bin$", "$1$2");
                 targets.add(Mapping.of("prefix", NginxText.encode(prefix.replaceFirst("/?$", "/")))
                         .put("root", root)

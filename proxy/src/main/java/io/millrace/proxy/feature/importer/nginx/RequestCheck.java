@@ -20,6 +20,8 @@ record RequestCheck(Subject subject, String name, TextPattern pattern) {
         METHOD,
         SOURCE,
         HEADER,
+        /** Any one copy of a header. Nothing follows from it for the conditions that take the header to have one value. */
+        HEADER_COPY,
         QUERY
     }
 
@@ -59,11 +61,11 @@ record RequestCheck(Subject subject, String name, TextPattern pattern) {
             case METHOD -> match.put("method", values);
             case SOURCE -> match.put("source", values);
             case PATH -> writePath(match);
-            case HEADER, QUERY -> {
+            case HEADER, HEADER_COPY, QUERY -> {
                 String key =
                         pattern.kind() == Kind.REGEX ? "regex" : pattern.kind() == Kind.PREFIX ? "prefix" : "equals";
                 Mapping condition = Mapping.of(key, values).put("ignore-case", pattern.ignoreCase() ? true : null);
-                match.child(subject == Subject.HEADER ? "headers" : "query")
+                match.child(subject == Subject.QUERY ? "query" : "headers")
                         .put(name, pattern.isFinite() ? values : condition);
             }
         }

@@ -106,6 +106,8 @@ final class RequestFlow {
     @Nullable
     Directive errorPage;
 
+    InexactTest.@Nullable Result results;
+
     private final WorkLimit limit;
     private Place place;
     private @Nullable Fact facts;
@@ -123,6 +125,14 @@ final class RequestFlow {
         RequestFlow probe = new RequestFlow(server, limit, new Place());
         probe.bindings = new Bindings(NginxText.of(path), NginxText.EMPTY, bindings.variables());
         probe.isInternal = true;
+        return probe;
+    }
+
+    /** A probe with this flow's variables, to work out a value without splitting the flow. */
+    RequestFlow detached() {
+        RequestFlow probe = probe("");
+        probe.scope = scope;
+        probe.bindings = bindings;
         return probe;
     }
 
@@ -164,6 +174,16 @@ final class RequestFlow {
 
     void end(Mapping route) {
         place.route = route;
+    }
+
+    /** Takes the requests that pass a check from the route of a flow that has ended, and responds to them with 403. */
+    void deny(RequestCheck check) {
+        Place denied = new Place();
+        denied.requests = place.requests;
+        denied.route = RouteWriter.responding(403);
+        denied.next = place.next;
+        place.requests = place.requests.andNot(check);
+        place.next = denied;
     }
 
     /** Splits off the requests that pass all of {@code must} and none of {@code mustNot}. */
@@ -217,6 +237,7 @@ final class RequestFlow {
         first.keepsPath = keepsPath;
         first.differences = differences;
         first.facts = facts;
+        first.results = results;
         learned.forEach(fact -> first.facts = new Fact(fact.check(), fact.holds(), first.facts));
 
         place = new Place();

@@ -183,7 +183,7 @@ final class RequestPhases {
         List<Directive> tryFiles = flow.scope.own("try_files");
         if (foreign != null) {
             ends.add(
-                    foreign.name().equals("stub_status")
+                    foreign.name().matches("stub_status|vhost_traffic_status_display")
                             ? new FlowEnding(flow, Kind.ERROR, foreign, 404)
                             : FlowEnding.refused(flow, foreign));
         } else if (!tryFiles.isEmpty()) {

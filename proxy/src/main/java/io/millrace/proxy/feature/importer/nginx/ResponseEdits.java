@@ -20,6 +20,14 @@ final class ResponseEdits {
     /** The statuses that {@code add_header} applies to without {@code always}. */
     private static final List<Object> SUCCESSES = List.of("200-201", 204, 206, "301-304", "307-308");
 
+    /** Headers that restrict what a browser does with a response. */
+    private static final String PROTECTIVE =
+            "(?is)(?:[a-z-]+-policy|strict-transport-security|x-[a-z-]+-(?:options|policies)"
+                    + "|x-xss-protection|content-disposition|clear-site-data)(?: *:.*)?";
+    /** Headers that can keep users apart, or keep a browser from running a response. */
+    private static final String SEPARATING = "(?i)(?:[a-z-]*cache|surrogate)-control|vary|set-cookie|content-type";
+
+    private static final int MIN_BYTES_PER_SECOND = 1000;
     private static final String RATE_VARIABLE = "$limit_rate";
     private static final int MAX_TYPES = 64;
 
@@ -32,9 +40,15 @@ final class ResponseEdits {
         this.scope = responder(draft.flow());
     }
 
-    /** nginx does not pass a backend's Server header on. */
+    /** nginx does not pass a backend's Server and X-Accel-* headers on. */
     static Mapping hidingServer() {
-        return Mapping.of("remove", List.of("Server"));
+        return Mapping.of("remove", List.of("Server", "X-Accel-*"));
+    }
+
+    static List<Directive> protectiveHeaders(NginxScope scope) {
+        return Stream.concat(addedHeaders(scope).stream(), scope.accumulated("more_set_headers").stream())
+                .filter(header -> header.args().stream().anyMatch(arg -> arg.matches(PROTECTIVE)))
+                .toList();
     }
 
     static List<String> arguments(RequestFlow flow) {
@@ -47,9 +61,10 @@ final class ResponseEdits {
         return arguments.stream().distinct().toList();
     }
 
-    static void write(RouteDraft draft) {
+    /** {@code mediaType} replaces that of a file, unless it is "". */
+    static void write(RouteDraft draft, String mediaType) {
         ResponseEdits response = new ResponseEdits(draft);
-        response.headers();
+        response.headers(mediaType);
         response.compression();
         response.rate();
     }
@@ -72,18 +87,39 @@ final class ResponseEdits {
                 : Stream.concat(own.stream(), addedHeaders(parent).stream()).toList();
     }
 
-    private void headers() {
+    private void headers(String mediaType) {
+        String module = draft.end().directive().name().equals("grpc_pass") ? "grpc" : "proxy";
+        List<String> passed = scope.all(module + "_pass_header").stream()
+                .map(pass -> pass.arg(0).toLowerCase(Locale.ROOT))
+                .toList();
         Set<String> removed = new LinkedHashSet<>();
-        scope.all("proxy_hide_header", "grpc_hide_header").stream()
+        scope.all(module + "_hide_header").stream()
                 .filter(hide -> draft.end().kind() == FlowEnding.Kind.PROXY && isEditable(hide, hide.arg(0)))
                 .forEach(hide -> removed.add(hide.arg(0)));
-        scope.all("proxy_pass_header").forEach(pass -> removed.removeIf(pass.arg(0)::equalsIgnoreCase));
+        boolean passesHidden = passed.stream().anyMatch(name -> name.matches("server|x-accel-.*"));
         removed.removeIf("Server"::equalsIgnoreCase);
+        if (passesHidden && draft.end().kind() == FlowEnding.Kind.PROXY) {
+            removed.add("Server");
+            Stream.of("Redirect", "Expires", "Limit-Rate", "Buffering", "Charset")
+                    .forEach(name -> removed.add("X-Accel-" + name));
+        }
+        removed.removeIf(name -> passed.contains(name.toLowerCase(Locale.ROOT)));
         edits.add(Mapping.of("remove", removed.isEmpty() ? null : List.copyOf(removed)));
+        if (!mediaType.isEmpty()) {
+            put(false, "set", "Content-Type", mediaType.replace("%{", "%%{"));
+        }
         expires();
         List<Directive> added = addedHeaders(scope);
         added.forEach(header -> add(header, "add"));
         NginxScope files = firstScope(draft.flow());
+        RouteGuards.refuseMissing(draft, files.all("limit_rate"), scope.all("limit_rate"));
+        RouteGuards.refuseMissing(draft, files.accumulated("more_set_headers"), scope.accumulated("more_set_headers"));
+        RouteGuards.refuseMissing(
+                draft,
+                addedHeaders(files).stream()
+                        .filter(header -> restrictsFiles(header, added))
+                        .toList(),
+                added);
         if (!added.equals(addedHeaders(files)) || !Objects.equals(scope.find("expires"), files.find("expires"))) {
             addedHeaders(files).stream()
                     .filter(header ->
@@ -97,12 +133,18 @@ final class ResponseEdits {
         scope.accumulated("more_clear_headers").forEach(this::moreHeaders);
         scope.accumulated("more_set_headers").forEach(this::moreHeaders);
         edits.removeIf(Mapping::isEmpty);
-        if (draft.end().kind() == FlowEnding.Kind.PROXY
-                && scope.all("proxy_pass_header").stream()
-                        .noneMatch(pass -> pass.arg(0).equalsIgnoreCase("Server"))) {
+        if (draft.end().kind() == FlowEnding.Kind.PROXY && !passesHidden) {
             edits.add(0, hidingServer());
         }
         draft.route().put("response-headers", edits.isEmpty() ? null : Mapping.oneOrList(edits));
+    }
+
+    /** Whether this is a restriction that files cannot get on a route with a backend's headers. */
+    private static boolean restrictsFiles(Directive header, List<Directive> ofBackend) {
+        return header.arg(0).equalsIgnoreCase("Cache-Control")
+                ? header.arg(1).matches("(?is).*(?:private|no-store).*")
+                : header.arg(0).matches(PROTECTIVE)
+                        && ofBackend.stream().anyMatch(other -> other.arg(0).equalsIgnoreCase(header.arg(0)));
     }
 
     private void add(Directive header, String operation) {
@@ -111,7 +153,7 @@ final class ResponseEdits {
         if (RouteGuards.isCopied(scope, header) || !isEditable(header, name)) {
             return;
         }
-        String value = value(header, text);
+        String value = value(header, name, text);
         if (name.equalsIgnoreCase("Alt-Svc") && text.start().startsWith("h3")) {
             draft.differsInGeneral(header, "left out; a listener with http3: on sends its own");
         } else if (value != null && name.matches("(?i)content-type|etag|last-modified")) {
@@ -121,9 +163,13 @@ final class ResponseEdits {
         }
     }
 
-    private @Nullable String value(Directive header, NginxText text) {
+    private @Nullable String value(Directive header, String name, NginxText text) {
         String value = NginxVariables.template(draft.flow(), text, true);
-        if (value == null) {
+        if (value == null && (name.matches(PROTECTIVE) || name.matches(SEPARATING))) {
+            draft.refuse(
+                    header,
+                    "Millrace lacks a variable of its value; set the header in response-headers or in the backend");
+        } else if (value == null) {
             draft.differs(header, "left out, because Millrace lacks a variable of its value");
         }
         return value == null
@@ -133,7 +179,7 @@ final class ResponseEdits {
 
     private boolean isEditable(Directive directive, String name) {
         if (!name.replaceFirst("\\*$", "").matches(BackendHeaders.NAME_FORM) || name.matches("(?i)proxy-auth.*")) {
-            draft.differs(directive, "left out, because Millrace cannot edit a header of this name");
+            draft.refuse(directive, "Millrace cannot edit a header of this name; do that in the backend");
             return false;
         }
         return !name.matches(BackendHeaders.OWN);
@@ -181,7 +227,7 @@ final class ResponseEdits {
 
     private void moreHeaders(Directive more) {
         if (more.arg(0).startsWith("-")) {
-            draft.context().out().refused(more, "options are not translated; write response-headers with a status");
+            draft.refuse(more, "options are not translated; write response-headers with a status");
             return;
         }
         for (String argument : more.args()) {
@@ -189,7 +235,7 @@ final class ResponseEdits {
             List<NginxText> parts = more.name().equals("more_set_headers")
                     ? draft.text(argument).cut(':')
                     : List.of();
-            String value = value(more, parts.size() > 1 ? parts.get(1) : NginxText.EMPTY);
+            String value = value(more, name, parts.size() > 1 ? parts.get(1) : NginxText.EMPTY);
             if (value != null && isEditable(more, name)) {
                 if (value.isEmpty()) {
                     edits.add(Mapping.of("remove", List.of(name)));
@@ -247,15 +293,15 @@ final class ResponseEdits {
         String text = (variable.variable().equals("limit_rate") ? draft.text(scope.value("limit_rate", "")) : variable)
                 .constant();
         long bytes = text == null ? -1 : text.isEmpty() ? 0 : NginxValues.bytes(text);
-        if (bytes < 0) {
-            draft.differs(
+        if (bytes != 0 && bytes < MIN_BYTES_PER_SECOND) {
+            draft.refuse(
                     Objects.requireNonNullElse(scope.find("limit_rate"), scope.block()),
-                    "the rate depends on more than a route can match, so there is no limit");
+                    "the rate is below 8kbit, or depends on more than a route can match; set response-rate by hand");
         } else if (bytes > 0) {
             long after = draft.context().values().bytes(scope.find("limit_rate_after"), 0);
             draft.route()
                     .child("response-rate")
-                    .put("rate", Math.max(8, Math.min(bytes * 8 / 1000, 10_000_000_000L)) + "kbit")
+                    .put("rate", Math.min(bytes * 8 / 1000, 10_000_000_000L) + "kbit")
                     .put("after", after == 0 ? null : NginxValues.size(after));
         }
     }

@@ -173,7 +173,7 @@ final class RewriteScript {
             return List.of();
         }
         NginxText path = flow.path();
-        Split split = TextTests.split(flow, path, pattern);
+        Split split = TextTests.split(flow, path, pattern, rewrite);
         split.unknown().forEach(each -> refuse(each, rewrite, "it depends on an earlier rewrite; join the two in one"));
         List<RequestFlow> flows = new ArrayList<>(split.no());
         for (RequestFlow matched : split.yes()) {

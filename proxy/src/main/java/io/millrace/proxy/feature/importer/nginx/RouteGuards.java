@@ -6,7 +6,6 @@ import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Admission;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Writes {@code access}, {@code auth} and {@code rate-limit} from all the locations that a flow has passed. */
+/** Writes {@code access} and {@code auth} from all the locations that a flow has passed. */
 @NullMarked
 final class RouteGuards {
 
@@ -67,9 +66,6 @@ final class RouteGuards {
                     || !add(draft, i, "access", access)
                     || !add(draft, i, "auth", auth.isEmpty() ? null : auth)) {
                 return false;
-            }
-            if (!draft.route().has("rate-limit")) {
-                rateLimit(draft, scope);
             }
         }
         return true;
@@ -141,6 +137,7 @@ final class RouteGuards {
             draft.refuse(request, "its location must forward to one fixed URL; write auth.forward by hand");
             return null;
         }
+        refuseSkippedLimits(draft, end.flow().scope, scope);
         String query = sent.query().start() + (uri.length > 1 ? uri[1] : "");
         Mapping forward = Mapping.of("pool", Translation.nameOf(pool))
                 .put("path", NginxText.encode(sent.path().start()) + (query.isEmpty() ? "" : "?" + query))
@@ -158,7 +155,7 @@ final class RouteGuards {
                     : header.arg(1).equalsIgnoreCase("$http_" + header.arg(0).replace('-', '_'));
             if (header.arg(0).equalsIgnoreCase("Host") && !header.arg(1).equals("$proxy_host")) {
                 forward.put("host", context.variables().constant(end.flow(), header.arg(1)));
-            } else if (!header.arg(0).matches(SENT_TO_AUTH) && !isSame) {
+            } else if (!isSame && (!header.arg(0).matches(SENT_TO_AUTH) || isFixedTarget(header))) {
                 draft.refuse(
                         header,
                         "Millrace sends an authentication service only the client's"
@@ -172,6 +169,12 @@ final class RouteGuards {
                 "the client gets the service's own response, and the service gets"
                         + " the original request in X-Forwarded-* and X-Original-*");
         return Mapping.of("forward", forward);
+    }
+
+    /** Whether the service is told a fixed request to decide on, where Millrace would send the client's. */
+    private static boolean isFixedTarget(Directive header) {
+        return header.arg(0).matches("(?i).*-(?:method|uri|url|host)")
+                && !header.arg(1).contains("$");
     }
 
     /** An error page for 401 is where users sign in: a URL, a path, or a named location that redirects. */
@@ -209,47 +212,29 @@ final class RouteGuards {
         return answeredHeader(scope, header.arg(1)).equalsIgnoreCase(header.arg(0));
     }
 
-    private static void rateLimit(RouteDraft draft, NginxScope scope) {
-        for (Directive limit : scope.isOn("limit_req_dry_run") ? List.<Directive>of() : scope.all("limit_req")) {
-            Directive zone = scope.all("limit_req_zone").stream()
-                    .filter(each -> NginxValues.option(each, "zone", "")
-                            .startsWith(NginxValues.option(limit, "zone", "") + ":"))
-                    .findFirst()
-                    .orElse(limit);
-            String rate = NginxValues.option(zone, "rate", "");
-            if (!rate.matches("[1-9][0-9]{0,6}r/[sm]")) {
-                draft.refuse(
-                        limit,
-                        "its limit_req_zone is missing or has no rate; import it too, or write rate-limit by hand");
-            } else if (draft.route().has("rate-limit")) {
-                draft.differs(limit, "left out, because a route has one rate limit");
-            } else {
-                draft.route()
-                        .child("rate-limit")
-                        .put("by", key(draft, zone))
-                        .put("rate", rate.replace("r/", "/"))
-                        .put(
-                                "burst",
-                                draft.context()
-                                                .values()
-                                                .number(limit, NginxValues.option(limit, "burst", "0"), 0, 999_999_999)
-                                        + 1);
-                draft.differsInGeneral(
-                        limit, "excess requests get 429, none is delayed, and each route counts on its own");
+    /** Refuses the limits and protective headers of a location whose files a route serves with another's settings. */
+    static void refuseSkipped(RouteDraft draft, NginxScope skipped, NginxScope applied) {
+        refuseSkippedLimits(draft, skipped, applied);
+        refuseMissing(draft, skipped.all("limit_rate"), applied.all("limit_rate"));
+        refuseMissing(draft, ResponseEdits.protectiveHeaders(skipped), ResponseEdits.protectiveHeaders(applied));
+    }
+
+    private static void refuseSkippedLimits(RouteDraft draft, NginxScope skipped, NginxScope applied) {
+        for (String name : List.of("limit_req", "limit_conn")) {
+            if (applied.all(name).isEmpty()
+                    && draft.flow().admissions.stream()
+                            .allMatch(each -> each.scope().all(name).isEmpty())) {
+                refuseMissing(draft, skipped.all(name), List.of());
             }
         }
     }
 
-    /** The value of {@code by}; null for the client's address. */
-    private static @Nullable Object key(RouteDraft draft, Directive zone) {
-        String key = zone.arg(0).toLowerCase(Locale.ROOT);
-        if (key.matches("\\$(?:server_name|host|http_host|server_port)|[^$]+")) {
-            return "route";
-        }
-        Mapping value = Upstreams.requestValue(zone.arg(0));
-        if (value == null && !key.matches("\\$(?:binary_)?remote_addr")) {
-            draft.differs(zone, "requests are counted by client address, without exceptions");
-        }
-        return value;
+    static void refuseMissing(RouteDraft draft, List<Directive> wanted, List<Directive> applied) {
+        wanted.stream()
+                .filter(each -> applied.stream().noneMatch(other -> other.args().equals(each.args())))
+                .forEach(
+                        each -> draft.refuse(
+                                each,
+                                "requests also pass another location, and their route has that one's settings; repeat this line there"));
     }
 }

@@ -4,8 +4,6 @@ import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.nginx.RequestCheck.Subject;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Place;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,35 +70,33 @@ final class RouteList {
         return false;
     }
 
-    void writeTo(Mapping listener) {
-        boolean usesPath = entries.stream()
-                .anyMatch(entry -> entry.route().has("static")
-                        || (entry.route().get("redirect") instanceof Mapping redirect && redirect.has("regex"))
-                        || (entry.route().get("rewrite") instanceof Mapping rewrite
-                                && (rewrite.has("prefix") || rewrite.has("regex")))
-                        || Stream.concat(entry.requests().must().stream(), entry.requests().mustNot().stream())
-                                .anyMatch(check -> check.subject() == Subject.PATH));
+    /** Paths in which one of {@code deniedInPaths} is found get 403. */
+    void writeTo(Mapping listener, Set<String> deniedInPaths) {
+        boolean usesPath = !deniedInPaths.isEmpty()
+                || entries.stream()
+                        .anyMatch(entry -> entry.route().has("static")
+                                || (entry.route().get("cache") instanceof Mapping cache && cache.has("bypass"))
+                                || (entry.route().get("redirect") instanceof Mapping redirect && redirect.has("regex"))
+                                || (entry.route().get("rewrite") instanceof Mapping rewrite
+                                        && (rewrite.has("prefix") || rewrite.has("regex")))
+                                || Stream.concat(entry.requests().must().stream(), entry.requests().mustNot().stream())
+                                        .anyMatch(check -> check.subject() == Subject.PATH));
         // Only file order refuses a method in lower case, as nginx does.
-        boolean usesMethod = entries.stream()
-                .flatMap(entry -> Stream.concat(entry.requests().must().stream(), entry.requests().mustNot().stream()))
-                .anyMatch(check -> check.subject() == Subject.METHOD);
-        listener.put("route-order", !usesMethod && isInDefaultOrder() ? null : "file")
-                .put("path-form", usesPath ? "decoded" : null);
+        listener.put("route-order", "file").put("path-form", usesPath ? "decoded" : null);
         share(listener, "max-body", route -> route.has("max-body"));
         share(listener, "compression", route -> !route.has("redirect") && !route.has("respond"));
         shareIfEqual(listener, "request-headers", RouteList::forwards);
         shareIfEqual(listener, "error-pages", NginxErrorPages::canShowOn);
         shareResponseHeaders(listener);
-        if (entries.size() == 1 && !entries.get(0).route().has("access")) {
-            listener.putAll(entries.get(0).route());
-            return;
+        List<Mapping> routes = new ArrayList<>();
+        routes.add(Mapping.of("match", Mapping.of("method", "TRACE")).putAll(RouteWriter.responding(405)));
+        if (!deniedInPaths.isEmpty()) {
+            routes.add(Mapping.of("match", Mapping.of("path-regex", Mapping.oneOrList(deniedInPaths)))
+                    .putAll(RouteWriter.responding(403)));
         }
-        listener.put(
-                "routes",
-                entries.stream()
-                        .map(entry ->
-                                Mapping.of("match", entry.requests().toMatch()).putAll(entry.route()))
-                        .toList());
+        entries.forEach(entry ->
+                routes.add(Mapping.of("match", entry.requests().toMatch()).putAll(entry.route())));
+        listener.put("routes", routes);
     }
 
     /** Moves the most common value of a key that a route's own value replaces. */
@@ -174,52 +170,14 @@ final class RouteList {
     /** Whether Millrace refuses ambiguous paths for these routes. */
     boolean protectsPaths() {
         return entries.size() > 1
-                && routes().anyMatch(route ->
-                        Stream.of("access", "auth", "rate-limit").anyMatch(route::has)
-                                || (route.get("respond") instanceof Mapping respond
-                                        && respond.get("status") instanceof Integer status
-                                        && status >= 400));
+                && routes().anyMatch(route -> Stream.of("access", "auth", "rate-limit", "concurrency-limit")
+                                .anyMatch(route::has)
+                        || (route.get("respond") instanceof Mapping respond
+                                && respond.get("status") instanceof Integer status
+                                && status >= 400));
     }
 
-    private Stream<Mapping> routes() {
+    Stream<Mapping> routes() {
         return entries.stream().map(Entry::route);
-    }
-
-    /** Whether the order by host, exact path and expression provably picks the same route as the file's order. */
-    private boolean isInDefaultOrder() {
-        if (entries.size() > MAX_DISTANCE || entries.stream().anyMatch(entry -> pathRank(entry.requests()) < 0)) {
-            return false;
-        }
-        for (int i = 0; i < entries.size(); i++) {
-            for (Entry later : entries.subList(i + 1, entries.size())) {
-                if (!entries.get(i).requests().excludes(later.requests())
-                        && !ranksFirst(entries.get(i).requests(), later.requests())) {
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    private static boolean ranksFirst(MatchedRequests one, MatchedRequests other) {
-        List<TextPattern> hosts = one.patterns(Subject.HOST);
-        List<TextPattern> otherHosts = other.patterns(Subject.HOST);
-        if (hosts.equals(otherHosts)) {
-            return pathRank(one) < pathRank(other)
-                    || (pathRank(one) == 1 && pathRank(other) == 1 && !one.equals(other));
-        }
-        return otherHosts.isEmpty()
-                || (!hosts.isEmpty()
-                        && hosts.get(0).isFinite()
-                        && Collections.disjoint(
-                                hosts.get(0).values(), otherHosts.get(0).values()));
-    }
-
-    /** 0 for an exact path, 1 for an expression, 2 for no path, and -1 for a match with any other key but host. */
-    private static int pathRank(MatchedRequests requests) {
-        Mapping match = Objects.requireNonNullElse(requests.toMatch(), new Mapping());
-        Set<String> keys = new HashSet<>(match.entries().keySet());
-        keys.remove("host");
-        return List.of(Set.of("path"), Set.of("path-regex"), Set.of()).indexOf(keys);
     }
 }

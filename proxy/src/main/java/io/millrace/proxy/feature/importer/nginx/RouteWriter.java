@@ -4,6 +4,7 @@ import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes the route of a flow that has ended: its action, then its policies. */
@@ -14,7 +15,8 @@ final class RouteWriter {
 
     private RouteWriter() {}
 
-    static void write(NginxContext context, FlowEnding end) {
+    /** Returns the routes that are not refused. */
+    static List<RouteDraft> write(NginxContext context, FlowEnding end) {
         List<String> arguments = new ArrayList<>(ResponseEdits.arguments(end.flow()));
         if (end.kind() == Kind.PROXY) {
             arguments.add(end.directive().arg(0));
@@ -22,19 +24,29 @@ final class RouteWriter {
         } else if (end.kind() == Kind.RETURN || end.kind() == Kind.REDIRECT) {
             arguments.add(ReturnRoutes.argument(end));
         }
-        context.variables().resolveEach(end.flow(), arguments).forEach((flow, texts) -> {
-            RouteDraft draft = new RouteDraft(context, end, flow, texts, new Mapping());
-            if (action(draft) && RouteGuards.write(draft)) {
-                policies(draft);
-                flow.end(draft.route());
-            }
-        });
+        arguments.addAll(ZoneLimit.arguments(end.flow()));
+        List<RouteDraft> written = new ArrayList<>();
+        for (Map.Entry<RequestFlow, String> typed :
+                FileTypes.split(end, context.out()).entrySet()) {
+            context.variables().resolveEach(typed.getKey(), arguments).forEach((flow, texts) -> {
+                RouteDraft draft = new RouteDraft(context, end, flow, texts, new Mapping());
+                if (action(draft) && RouteGuards.write(draft)) {
+                    policies(draft, typed.getValue());
+                    flow.end(draft.route());
+                    written.add(draft);
+                }
+            });
+        }
+        return written;
+    }
+
+    static Mapping responding(int status) {
+        return Mapping.of("respond", Mapping.of("status", status));
     }
 
     /** The route for requests that meet something refused. */
     static Mapping refusal() {
-        return Mapping.of("respond", Mapping.of("status", RouteDraft.REFUSED_STATUS))
-                .comment("Not translated; see unresolved-import");
+        return responding(RouteDraft.REFUSED_STATUS).comment("Not translated; see unresolved-import");
     }
 
     private static boolean action(RouteDraft draft) {
@@ -48,7 +60,8 @@ final class RouteWriter {
         return end.kind() == Kind.PROXY ? ProxyRoutes.write(draft) : ReturnRoutes.write(draft);
     }
 
-    private static void policies(RouteDraft draft) {
+    private static void policies(RouteDraft draft, String mediaType) {
+        ZoneLimit.write(draft);
         long maxBody = draft.flow().maxBody;
         draft.route().put("max-body", maxBody > LARGEST_MAX_BODY ? "off" : NginxValues.size(maxBody));
         if (maxBody <= LARGEST_MAX_BODY
@@ -60,7 +73,7 @@ final class RouteWriter {
         if (NginxErrorPages.canShowOn(draft.route())) {
             NginxErrorPages.write(draft);
         }
-        ResponseEdits.write(draft);
+        ResponseEdits.write(draft, mediaType);
         draft.flow().forEachDifference(draft::differs);
     }
 }

@@ -172,9 +172,10 @@ final class ServerLocations {
                 } else {
                     prefixes.add(location);
                 }
-            } else if (EnvTemplates.occursIn(name) || name.isEmpty() || name.length() > 300) {
+            } else if (EnvTemplates.occursIn(name) || !name.matches("\\P{Cntrl}{1,300}")) {
                 out.refusedGuard(
-                        location.block(), "the path is empty, too long or has a variable; correct it and import again");
+                        location.block(),
+                        "the path is empty, too long, or has a variable or a control character; correct it and import again");
             } else if (modifier != Modifier.NAMED) {
                 out.differs(location.block(), "left out, because no request has such a path");
             }
@@ -241,7 +242,7 @@ final class ServerLocations {
             return List.of();
         }
         out.differs(location.block(), "also takes a path in which the excepted text occurs twice");
-        forms.addAll(form(location, before + ".*" + before, null));
+        forms.addAll(form(location, before + "(?s:.*)" + before, null));
         return forms;
     }
 

@@ -46,6 +46,10 @@ final class ServerNameOrder {
                 .sorted(Comparator.comparingInt(ServerNameOrder::position))
                 .toList();
         for (NginxScope server : inFileOrder) {
+            // The first server with the empty name, which is the default one, gets the requests without a host.
+            if ((names(server).isEmpty() || names(server).contains("")) && seen.add("") && server != servers.get(0)) {
+                all.add(new Named(Objects.requireNonNull(TextPattern.regex("^$", false)), server));
+            }
             for (String name : names(server)) {
                 TextPattern hosts = name.matches("_|") || servers.size() == 1 || !seen.add(name)
                         ? null
@@ -108,6 +112,10 @@ final class ServerNameOrder {
         Directive directive = server.own("server_name").get(0);
         if (name.matches(NAME_FORM)) {
             return TextPattern.names(List.of(name));
+        }
+        if (name.equals("$hostname")) {
+            out.refusedGuard(directive, "the default server would get this machine's name; write the name out");
+            return null;
         }
         if (!name.startsWith("~") && !name.endsWith(".*")) {
             out.differs(directive, "a name that is no host name is left out");

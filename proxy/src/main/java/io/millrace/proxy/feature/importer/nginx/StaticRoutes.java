@@ -80,6 +80,7 @@ final class StaticRoutes {
                     root, "the file name depends on more than the path; write a static route for each directory");
         }
         draft.route().put("static", files.put("root", Mapping.oneOrList(roots)));
+        flow.files.forEach(attempt -> RouteGuards.refuseSkipped(draft, attempt.scope(), first.scope()));
         index();
         if (forwards) {
             if (!ProxyRoutes.write(draft)) {
@@ -240,6 +241,10 @@ final class StaticRoutes {
     }
 
     private void noteHeaders(NginxScope other) {
+        RouteGuards.refuseSkipped(draft, other, first.scope());
+        if (!other.all("types").equals(first.scope().all("types"))) {
+            FileTypes.refuseIfRestricted(draft, other);
+        }
         Directive own = other.find("add_header", "expires");
         if (own != null && !own.equals(first.scope().find("add_header", "expires"))) {
             draft.differs(own, "does not apply to the file when it is served as an index or fallback");

@@ -28,7 +28,7 @@ final class StreamListeners {
     void write(ListenSocket socket) {
         NginxScope server = socket.servers().get(0);
         Directive pass = server.find("proxy_pass");
-        if (pass == null || socket.servers().size() > 1) {
+        if (pass == null || server.find("return") != null || socket.servers().size() > 1) {
             out.refusedGuard(
                     socket.listen(), "a stream address needs one server with a proxy_pass; write the listener by hand");
             return;
@@ -44,6 +44,7 @@ final class StreamListeners {
                 .findFirst()
                 .orElse(variable);
         boolean byName = map != null
+                && (socket.has("ssl") || server.isOn("ssl_preread"))
                 && !socket.has("udp")
                 && map.arg(0).equals(socket.has("ssl") ? "$ssl_server_name" : "$ssl_preread_server_name");
         if (!byName && target.matches("(?s).*\\$\\{?[a-z].*")) {
@@ -65,7 +66,15 @@ final class StreamListeners {
         if (socket.has("udp")) {
             datagrams(server, listener.child("udp"));
         }
-        listener.put("access", new AddressRules(server, out, context.limit()).toAccess());
+        AddressRules rules = new AddressRules(server, out, context.limit());
+        if (socket.deniesIpv4()) {
+            rules.denyIpv4();
+        }
+        listener.put("access", rules.toAccess());
+        ZoneLimit.enforced(server, "limit_conn")
+                .forEach(limit -> out.refusedGuard(
+                        limit,
+                        "a layer-4 listener has no limit for each client; set its max-connections, or use a firewall"));
         HttpListeners.accessLog(out, socket, listener, "json");
         listener.putAll(keys);
     }

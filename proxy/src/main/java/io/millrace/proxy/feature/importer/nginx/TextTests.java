@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.nginx;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Group;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Rest;
 import io.millrace.proxy.feature.importer.nginx.RequestCheck.Subject;
@@ -50,6 +51,13 @@ final class TextTests {
             "PROPFIND",
             "PROPPATCH",
             "MKCOL",
+            "MKCALENDAR",
+            "REPORT",
+            "SEARCH",
+            "QUERY",
+            "PURGE",
+            "LINK",
+            "UNLINK",
             "COPY",
             "MOVE",
             "LOCK",
@@ -82,18 +90,18 @@ final class TextTests {
         return split;
     }
 
-    static Split split(RequestFlow flow, NginxText text, TextPattern pattern) {
+    static Split split(RequestFlow flow, NginxText text, TextPattern pattern, Directive directive) {
         if (!text.variable().matches("(?:http|arg|cookie)_.+") || !pattern.accepts("")) {
-            return split(flow, text, List.of(pattern), List.of());
+            return InexactTest.split(flow, text, pattern, directive);
         }
         // A missing header or parameter is "" to nginx, and fails every test of a route.
-        Split present = split(flow, text, List.of(TextPattern.NOT_EMPTY), List.of());
+        Split present = InexactTest.split(flow, text, TextPattern.NOT_EMPTY, directive);
         Split split = new Split(present.no(), new ArrayList<>(), present.unknown());
         for (RequestFlow each : present.yes()) {
             if (pattern.values().equals(List.of("")) || pattern.values().equals(List.of("^$"))) {
                 split.no().add(each);
             } else {
-                split.add(split(each, text, List.of(pattern), List.of()));
+                split.add(InexactTest.split(each, text, pattern, directive));
             }
         }
         return split;

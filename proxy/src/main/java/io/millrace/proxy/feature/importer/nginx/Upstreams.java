@@ -60,6 +60,11 @@ final class Upstreams {
                 || scope.value("proxy_http_version", "").equals("2");
         Mapping settings = Mapping.of("tls", target.secure() ? tls(scope, target.module(), target.host()) : null)
                 .put("upstream-protocol", isHttp2 ? "h2" : target.secure() ? "h1" : null);
+        if (!isHttp2
+                && scope.all("proxy_set_header").stream()
+                        .anyMatch(header -> String.join(" ", header.args()).equalsIgnoreCase("Connection close"))) {
+            settings.child("idle-connections").put("max", 0);
+        }
         return pool(target.directive(), target.authority(), target.secure() ? 443 : 80, settings, scope);
     }
 
@@ -87,7 +92,7 @@ final class Upstreams {
         if (bind != null && bind.args().equals(List.of("$remote_addr", "transparent"))) {
             settings.put("transparent", true);
         } else if (bind != null) {
-            out.refused(bind, "define a link with this source, and name it in the pool's via");
+            out.refusedGuard(bind, "define a link with this source, and name it in the pool's via");
         }
         Directive connectTimeout = scope.find(ProxyTarget.module(pass) + "_connect_timeout");
         Duration connect = values.timeout(connectTimeout, 60);
@@ -135,8 +140,15 @@ final class Upstreams {
     }
 
     private @Nullable Mapping members(Directive upstream, boolean isStream) {
-        used.add(upstream);
         List<Directive> servers = upstream.children("server");
+        if (!used.add(upstream)
+                && servers.stream()
+                        .anyMatch(server ->
+                                !NginxValues.option(server, "max_conns", "0").equals("0"))) {
+            out.refusedGuard(
+                    upstream,
+                    "it becomes several pools, and each counts max_conns alone; divide the limit between them");
+        }
         Map<Directive, Integer> weights = new HashMap<>();
         servers.forEach(server ->
                 weights.put(server, values.number(server, NginxValues.option(server, "weight", "1"), 1, 999_999_999)));
@@ -188,12 +200,13 @@ final class Upstreams {
 
     private void serverOptions(Directive server, Mapping pool, int count) {
         if (!server.args().stream().skip(1).allMatch(option -> option.matches(SERVER_OPTIONS))) {
-            out.refused(server, "an option such as service or route is not translated; delete it");
+            out.refusedGuard(server, "an option such as service or route is not translated; delete it");
         }
         int connections = values.number(server, NginxValues.option(server, "max_conns", "0"), 0, 1_000_000);
-        if (connections > 0 && !pool.has("limits")) {
+        if (connections > 0
+                && !(pool.child("limits").get("per-endpoint") instanceof Integer lowest && lowest <= connections)) {
             pool.child("limits").put("per-endpoint", connections).put("queue", 0);
-            out.differs(server, pool, "the first max_conns applies to every endpoint of the pool");
+            out.differs(server, pool, "the lowest max_conns applies to every endpoint of the pool");
         }
         Duration slowStart = NginxValues.time(NginxValues.option(server, "slow_start", "0"));
         if (count > 1) {
@@ -254,7 +267,9 @@ final class Upstreams {
         if (isUsed && ownName != null && name.contains("$")) {
             out.refusedGuard(ownName, "a pool has one server name; set tls.server-name");
         }
+        TlsRestrictions.check(scope, module + "_ssl", verifies, out);
         Mapping tls = Mapping.of("verify", verifies ? null : false)
+                .put("profile", TlsRestrictions.isModern(scope, module + "_ssl") ? "modern" : null)
                 .put("server-name", isUsed && name.matches("[\\w.-]*[A-Za-z][\\w.-]*") ? name : null);
         Map.of("ca", "_ssl_trusted_certificate", "certificate", "_ssl_certificate", "key", "_ssl_certificate_key")
                 .entrySet()

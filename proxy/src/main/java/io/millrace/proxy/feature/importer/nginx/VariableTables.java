@@ -5,6 +5,7 @@ import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,16 +36,12 @@ final class VariableTables {
             for (Row row : rows(table)) {
                 Split split = new Split();
                 TextPattern pattern = row.pattern();
-                if (pattern != null
-                        && source.text().variable().equals("request_uri")
-                        && NginxConditions.mayMatchQuery(pattern)) {
-                    variables.testsWithoutQuery++;
-                }
+
                 for (RequestFlow each : rest) {
                     if (pattern == null) {
                         split.unknown().add(each);
                     } else {
-                        split.add(TextTests.split(each, source.text(), pattern));
+                        split.add(TextTests.split(each, source.text(), pattern, table));
                     }
                 }
                 for (RequestFlow each : split.yes()) {
@@ -134,6 +131,8 @@ final class VariableTables {
         if (geo.args().size() > 1 && !geo.arg(0).equals("$remote_addr")) {
             return List.of(new Valued(flow, NginxText.UNKNOWN));
         }
+        // The last entry for a block replaces the earlier ones.
+        Collections.reverse(entries);
         entries.sort(Comparator.comparingInt(entry -> -entry.getKey().prefixBits()));
         List<Valued> values = new ArrayList<>();
         AddressRules.split(

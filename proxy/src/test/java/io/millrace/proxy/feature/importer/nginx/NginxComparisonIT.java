@@ -9,6 +9,10 @@ import io.millrace.proxy.feature.importer.PeerComparison.Reported;
 import io.millrace.proxy.feature.importer.PeerProgram;
 import io.millrace.proxy.feature.importer.SampleRequest;
 import io.millrace.proxy.testing.OwnNetwork;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -366,6 +371,173 @@ class NginxComparisonIT {
     }
 
     @Test
+    void theCacheKeepsApartTheRequestsThatNginxKeepsApart(@TempDir Path directory) throws Exception {
+        List<SampleRequest> requests = new ArrayList<>();
+        for (String path : List.of("/cookie", "/joined", "/mapped", "/set", "/set/%63art", "/key")) {
+            SampleRequest anyone = get(path).withHeader("Want-Header: Cache-Control: max-age=600");
+            requests.addAll(List.of(
+                    anyone.withHeader("Cookie: sid=ann"), anyone, anyone, anyone.withHeader("Cookie: a=1; SID=bob")));
+        }
+        compare(
+                directory,
+                """
+                proxy_cache_path @DIR@/cache keys_zone=c:1m;
+                map $http_cookie $known { default 0; ~*sid= 1; }
+                server {
+                    listen 8080; proxy_cache c; set $skip 0;
+                    if ($cookie_sid) { set $skip 1; }
+                    if ($uri ~ ^/set/cart) { set $skip 1; }
+                    location /cookie { proxy_no_cache $cookie_sid; proxy_cache_bypass $cookie_sid; proxy_pass http://a; }
+                    location /joined { proxy_no_cache $http_a$cookie_sid; proxy_cache_bypass $http_a$cookie_sid; proxy_pass http://a; }
+                    location /mapped { proxy_no_cache $known; proxy_cache_bypass $known; proxy_pass http://a; }
+                    location /set { proxy_no_cache $skip; proxy_cache_bypass $skip; proxy_pass http://a; }
+                    location /key { proxy_cache_key $scheme$host$request_uri$cookie_sid; proxy_pass http://a; }
+                }
+                """,
+                requests,
+                new Reported("by the rules of HTTP", it -> it.aspect().matches("response (age|cache-status)")));
+    }
+
+    @Test
+    void locationsAndServersCountTogetherInOneZone(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                """
+                geo $outside { default 1; 127.0.1.9 1; 127.0.1.9 0; }
+                map $outside $key { 0 ""; 1 $binary_remote_addr; }
+                limit_req_zone $key zone=one:1m rate=1r/m; limit_req_status 429;
+                server {
+                    listen 8080;
+                    location /a { limit_req zone=one; proxy_pass http://a; }
+                    location /b { limit_req zone=one; proxy_pass http://b; }
+                    location / { proxy_pass http://c; }
+                }
+                server { listen 8080; server_name other.test; limit_req zone=one; location / { proxy_pass http://c; } }
+                """,
+                List.of(
+                        get("/"),
+                        get("/a"),
+                        get("/b"),
+                        get("/"),
+                        get("/").withHost("other.test"),
+                        get("/b").from("127.0.1.1"),
+                        get("/a").from("127.0.1.9"),
+                        get("/a").from("127.0.1.9")),
+                new Reported("get 429", it -> it.aspect().equals("response retry-after")));
+    }
+
+    @Test
+    void aClientsSecondRequestAtOnceIsRejected(@TempDir Path directory) throws Exception {
+        Files.write(directory.resolve("large"), new byte[1 << 20]);
+        try (PeerComparison comparison = comparison(directory, """
+                limit_conn_zone $binary_remote_addr zone=each:1m; limit_conn_status 429;
+                server {
+                    listen 8080; limit_conn each 1;
+                    location /large { root @DIR@; limit_rate 2k; }
+                    location / { proxy_pass http://a; }
+                }
+                """)) {
+            assertBoth(comparison, List.of("200", "429", "200"), () -> {
+                try (Socket download = new Socket(InetAddress.getLoopbackAddress(), PeerComparison.PORT)) {
+                    return List.of(
+                            status(download, "/large"),
+                            comparison.observe(get("/")).get("status"),
+                            comparison.observe(get("/").from("127.0.1.1")).get("status"));
+                }
+            });
+        }
+    }
+
+    @Test
+    void aServerGetsOnlyItsOwnIpFamilyAndTheEmptyNameGetsRequestsWithoutAHost(@TempDir Path directory)
+            throws Exception {
+        try (PeerComparison comparison = comparison(directory, """
+                server { listen [::]:8081; listen [::]:8082; listen [::]:8083 ipv6only=off; return 201; }
+                server { listen 8082; listen 8080; server_name site.test; return 202; }
+                server { listen 8080; server_name ""; return 403; }
+                """)) {
+            assertBoth(comparison, List.of("403", "", "202", "201", "", "201", "201", "201"), () -> {
+                List<String> statuses = new ArrayList<>();
+                for (String address : List.of("127.0.0.1", "::1")) {
+                    for (int port = 8080; port <= 8083; port++) {
+                        try (Socket socket = new Socket(InetAddress.getAllByName(address)[0], port)) {
+                            statuses.add(status(socket, "/"));
+                        } catch (SocketException refused) {
+                            statuses.add("");
+                        }
+                    }
+                }
+                return statuses;
+            });
+        }
+    }
+
+    @Test
+    void uploadsKeepTheMediaTypesThatStopBrowsersFromRunningThem(@TempDir Path directory) throws Exception {
+        List<SampleRequest> requests = new ArrayList<>(List.of(get("/uploads/"), get("/images/")));
+        for (String name : List.of("index.html", "a.SVG", "a.png", "a.png.html")) {
+            Files.writeString(directory.resolve(name), name);
+            requests.addAll(List.of(get("/uploads/" + name), get("/images/" + name)));
+        }
+        try (PeerComparison comparison = comparison(directory, """
+                server {
+                    listen 8080; default_type application/octet-stream;
+                    location /uploads/ { alias @DIR@/; types { } }
+                    location /images/ { alias @DIR@/; types { image/png png; text/plain html; } }
+                }
+                """)) {
+            comparison.assertSameBehaviour(requests);
+        }
+    }
+
+    @Test
+    void unusualRequestsDoNotEscapeADenial(@TempDir Path directory) throws Exception {
+        compareServer(
+                directory,
+                """
+                location ~ ^/x.*$ { proxy_pass http://a; }
+                location ~ ^/y\\S+$ { proxy_pass http://a; }
+                location /agent { if ($http_x_agent = "") { return 403; } proxy_pass http://a; }
+                location /origin { if ($http_origin != https://a.test) { return 403; } proxy_pass http://a; }
+                location / { deny all; }
+                """,
+                List.of(
+                        get("/xa"),
+                        get("/xa%0Ab"),
+                        get("/ya"),
+                        get("/ya%0Bb"),
+                        get("/x").withMethod("TRACE"),
+                        get("/x").withMethod("get"),
+                        get("/x" + "a".repeat(9000)),
+                        get("/x").withHeader("Want-Header: X-Accel-Expires: 5"),
+                        get("/agent"),
+                        get("/agent").withHeader("X-Agent: a"),
+                        get("/agent").withHeader("X-Agent:").withHeader("X-Agent: a"),
+                        get("/origin").withHeader("Origin: https://a.test"),
+                        get("/origin").withHeader("Origin: https://b.test").withHeader("Origin: https://a.test")),
+                // From 1.23, nginx joins the copies of a header.
+                new Reported(
+                        "only some copies",
+                        it -> it.millrace().equals("403")
+                                && it.request().headers().size() == 2));
+    }
+
+    @Test
+    void noSpellingOfARequestEscapesTheDenialsOfRandomLocations(@TempDir Path directory) throws Exception {
+        for (int seed = 0; seed < Integer.getInteger("millrace.test.seeds", 4); seed++) {
+            RandomServers random = new RandomServers(seed);
+            StringBuilder source = new StringBuilder("# seed " + seed + "\n");
+            List<SampleRequest> requests = new ArrayList<>();
+            for (int i = 0; i < SERVERS_PER_FILE; i++) {
+                source.append(random.server("s" + i + ".test", directory));
+                random.requests("s" + i + ".test").forEach(request -> requests.add(random.respelled(request)));
+            }
+            // The comparison never accepts that a denied request reaches a backend.
+            compare(directory, source.toString(), requests, new Reported("", other -> true));
+        }
+    }
+
+    @Test
     void aStreamServerKeepsItsAddressRules(@TempDir Path directory) throws Exception {
         Path program = Path.of(System.getProperty("millrace.test.nginx", "/usr/sbin/nginx"));
         String source = "load_module " + program.resolveSibling("../lib/nginx/modules/ngx_stream_module.so") + ";\n"
@@ -397,11 +569,30 @@ class NginxComparisonIT {
 
     private static void compare(Path directory, String http, List<SampleRequest> requests, Reported... reported)
             throws Exception {
-        try (PeerComparison comparison =
-                new PeerComparison(PeerProgram.NGINX, directory, "events {}\nhttp {\n" + UPSTREAMS + http + "}\n")) {
+        try (PeerComparison comparison = comparison(directory, http)) {
             comparison.assertSameBehaviour(
                     requests, Stream.concat(USUAL.stream(), Stream.of(reported)).toArray(Reported[]::new));
         }
+    }
+
+    private static PeerComparison comparison(Path directory, String http) throws Exception {
+        return new PeerComparison(PeerProgram.NGINX, directory, "events {}\nhttp {\n" + UPSTREAMS + http + "}\n");
+    }
+
+    private static void assertBoth(PeerComparison comparison, List<String> expected, Callable<List<String>> action)
+            throws Exception {
+        assertThat(comparison.withPeer(action)).as("nginx").isEqualTo(expected);
+        assertThat(comparison.withMillrace(action))
+                .as(comparison.result().yaml())
+                .isEqualTo(expected);
+    }
+
+    /** The status for a request without a host; "" if the connection is closed. */
+    private static String status(Socket socket, String path) throws IOException {
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+        return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.US_ASCII)
+                .replaceFirst(".* ", "");
     }
 
     private static String decoded(String url) {

@@ -50,9 +50,13 @@ class NginxImportTest {
                     bind: [':80', '[::]:80']
                     protocol: http
                     timeouts: {request-head: 1m, client-idle: 75s}
+                    limits: {head: 32KiB, target: 8KiB}
+                    route-order: file
                     max-body: 1MiB
-                    response-headers: {remove: [Server]}
-                    pool: app
+                    response-headers: {remove: [Server, X-Accel-*]}
+                    routes:
+                      - {match: {method: TRACE}, respond: {status: 405}}
+                      - {pool: app}
                 pools:
                   - name: app
                     endpoints: ['10.0.0.1:3000']
@@ -77,8 +81,7 @@ class NginxImportTest {
                         "mode: required",
                         "X-Real-IP",
                         "unix:/run/app.sock",
-                        "{host: site.test}")
-                .doesNotContain("route-order");
+                        "{host: site.test}");
     }
 
     @ParameterizedTest
@@ -128,7 +131,7 @@ class NginxImportTest {
             location / { set_real_ip_from 10.0.0.1; deny 192.0.2.1; }                        | set_real_ip_from
             set_real_ip_from lb.test; real_ip_header X-Forwarded-For; server { deny ::1; }   | set_real_ip_from
             location / { if ($request_uri ~ ^/.*hunter2) { return 403; } }                   | if
-            map $request_uri $bad { ~hunter2 1; } location / { if ($bad) { return 403; } }   | if
+            map $request_uri $bad { ~hunter2 1; } location / { if ($bad) { return 403; } }   | map
             location / { if ($request_uri ~ a) { set $bad 1; } if ($bad) { return 403; } }   | if
             location / { if ($request_method ~ ^P.+) { return 405; } }                       | if
             location / { if (-f /closed) { return 404; } }                                   | if
@@ -189,7 +192,7 @@ class NginxImportTest {
 
     @Test
     void aPatternThatMatchesNoFileIsDoubtedUnlessNginxListedTheFiles() throws Exception {
-        String source = "server { include /nowhere/*.conf; return 204; }";
+        String source = "server { include @DIR@/*.inc; return 204; }";
 
         assertThat(Imports.report(Imports.of(directory, "nginx.conf", source))).contains("no file matches");
         assertThat(Imports.report(

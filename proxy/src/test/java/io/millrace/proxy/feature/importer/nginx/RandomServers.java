@@ -63,6 +63,23 @@ final class RandomServers {
                 .toList();
     }
 
+    /** The request with what nginx and a route may read differently. */
+    SampleRequest respelled(SampleRequest request) {
+        String target = request.target().replaceFirst("\\?.*", "")
+                + pick(List.of("", "%0A", "/%0Ab", "?Q=1", "?q=0&q=1", "?q=%30"));
+        List<String> flags = Stream.generate(() -> "X-Flag: " + pick(List.of("on", "0", "x")))
+                .limit(random.nextInt(3))
+                .toList();
+        return new SampleRequest(
+                request.method(),
+                target,
+                request.host(),
+                flags,
+                request.bodyLength(),
+                request.source(),
+                request.port());
+    }
+
     private String locations(String outer, int depth) {
         StringBuilder text = new StringBuilder();
         Set<String> taken = new HashSet<>();

@@ -1,0 +1,132 @@
+package io.millrace.proxy.feature.importer.nginx;
+
+import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
+import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a route's {@code cache}. If no match covers the requests that nginx keeps apart, nothing is cached. */
+@NullMarked
+final class CacheRules {
+
+    /** The variables whose values Millrace's cache key tells apart. */
+    private static final String IN_KEY =
+            "(?i)\\$\\{?(?:(?:http_|proxy_)?host|proxy_port|(?:request_|document_)?uri|(?:is_)?args"
+                    + "|query_string|arg_\\w+|request|request_method|slice_range)}?";
+
+    private static final int MAX_MATCHES = 256;
+
+    private final RouteDraft draft;
+    private final NginxScope scope;
+    private final NginxVariables variables;
+    private final Set<Mapping> bypass = new LinkedHashSet<>();
+
+    CacheRules(RouteDraft draft) {
+        this.draft = draft;
+        this.scope = draft.scope();
+        this.variables = draft.context().variables();
+    }
+
+    static boolean ignoresHeader(NginxScope scope, String name) {
+        return scope.all("proxy_ignore_headers").stream()
+                .flatMap(ignore -> ignore.args().stream())
+                .anyMatch(name::equalsIgnoreCase);
+    }
+
+    void write() {
+        Directive cache = scope.enabled("proxy_cache");
+        if (cache == null) {
+            return;
+        }
+        String zone = variables.constant(draft.flow(), cache.arg(0));
+        if (zone == null || zone.matches("off|") || EnvTemplates.occursIn(zone)) {
+            draft.differs(cache, "nothing is cached, because a variable chooses the cache or turns it off");
+            return;
+        }
+        Duration ttl = ttl();
+        if ((ttl == null || ttl.isZero())
+                && (ignoresHeader(scope, "Cache-Control") || ignoresHeader(scope, "Expires"))) {
+            draft.differs(
+                    cache, "nothing is cached, because Millrace cannot ignore the lifetime that a backend states");
+            return;
+        }
+        for (String name : List.of("proxy_cache_key", "proxy_no_cache", "proxy_cache_bypass")) {
+            for (Directive rule : scope.all(name)) {
+                if (!rule.args().stream().allMatch(argument -> addArgument(rule, argument))) {
+                    draft.differs(
+                            rule,
+                            "nothing is cached, because no match finds just the requests that this keeps apart;"
+                                    + " write cache and its bypass by hand");
+                    return;
+                }
+            }
+        }
+        boolean staleOnError = scope.all("proxy_cache_use_stale").stream()
+                .flatMap(use -> use.args().stream())
+                .anyMatch(cause -> !cause.matches("off|updating"));
+        draft.route()
+                .child("cache")
+                .put("default-ttl", ttl)
+                .put("stale-if-error", staleOnError ? null : Duration.ZERO)
+                .put("bypass", bypass.isEmpty() ? null : List.copyOf(bypass));
+        draft.differsInGeneral(
+                cache,
+                "Millrace caches in memory, by the rules of HTTP and with one lifetime."
+                        + " A request that meets cache.bypass is neither served from the cache nor stored");
+    }
+
+    private @Nullable Duration ttl() {
+        return scope.all("proxy_cache_valid").stream()
+                .filter(valid -> valid.args().size() == 1
+                        || valid.args().contains("200")
+                        || valid.args().contains("any"))
+                .map(valid ->
+                        NginxValues.time(valid.arg(Math.max(0, valid.args().size() - 1))))
+                .filter(time -> time != null && time.toDays() <= 365)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns false if the argument cannot be translated. */
+    private boolean addArgument(Directive rule, String argument) {
+        List<String> references = NginxVariables.references(argument);
+        if (rule.name().equals("proxy_cache_key")) {
+            // The requests that add nothing to the key share one entry in nginx too.
+            return references.stream()
+                    .filter(each -> !each.matches(IN_KEY) && variables.constant(draft.flow(), each) == null)
+                    .allMatch(each -> addMatches(rule, each, TextPattern.NOT_EMPTY));
+        }
+        boolean joinsVariables =
+                references.size() > 1 && String.join("", references).equals(argument);
+        return joinsVariables
+                ? references.stream().allMatch(each -> addMatches(rule, each, TextPattern.NOT_EMPTY))
+                : addMatches(rule, argument, TextPattern.TRUE);
+    }
+
+    /** Exceptions from a condition are left out, so that more requests bypass the cache, and never fewer. */
+    private boolean addMatches(Directive rule, String argument, TextPattern pattern) {
+        Split split = new Split();
+        for (Valued value : variables.resolve(draft.flow().detached(), argument)) {
+            split.add(TextTests.split(value.flow(), value.text(), pattern, rule));
+        }
+        for (RequestFlow flow : split.yes()) {
+            Mapping match = new MatchedRequests(flow.requests().must(), List.of()).toMatch();
+            boolean mayMiss = InexactTest.mayMissRequests(flow);
+            // nginx stores and shares the responses that only proxy_cache_bypass names.
+            if (match == null || (mayMiss && !rule.name().equals("proxy_cache_bypass"))) {
+                return false;
+            }
+            if (mayMiss) {
+                draft.differs(rule, "a parameter's name must be in lower case, and a path is tested without its query");
+            }
+            bypass.add(match);
+        }
+        return split.unknown().isEmpty() && bypass.size() <= MAX_MATCHES;
+    }
+}

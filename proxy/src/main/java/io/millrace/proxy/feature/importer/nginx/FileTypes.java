@@ -1,0 +1,126 @@
+package io.millrace.proxy.feature.importer.nginx;
+
+import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.feature.importer.core.Translation;
+import io.millrace.proxy.feature.importer.nginx.RequestFlow.FileAttempt;
+import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** Translates {@code types} where it keeps browsers from running files, as in a directory of uploads. */
+@NullMarked
+final class FileTypes {
+
+    private static final List<String> ACTIVE_EXTENSIONS = List.of("html", "htm", "shtml", "xhtml", "svg", "xml", "js");
+    private static final String ACTIVE_TYPE = "(?i)[^;]*(?:html|xml|script)(?:;.*)?";
+
+    private final List<Directive> blocks;
+    private final Map<String, String> byExtension = new LinkedHashMap<>();
+    /** The type of the extensions that are not listed; "" if Millrace's own types stand in for mime.types. */
+    private final String otherwise;
+
+    private FileTypes(NginxScope scope) {
+        NginxScope owner = scope;
+        while (owner.own("types").isEmpty() && !includesStandardTypes(owner) && owner.parent() != null) {
+            owner = Objects.requireNonNull(owner.parent());
+        }
+        blocks = owner.own("types");
+        otherwise = blocks.isEmpty()
+                        || (includesStandardTypes(owner) && blocks.stream().noneMatch(FileTypes::isStandard))
+                ? ""
+                : scope.value("default_type", "text/plain");
+        blocks.stream()
+                .flatMap(block -> block.children(NginxParser.ENTRY).stream())
+                .forEach(entry -> entry.args().stream()
+                        .skip(1)
+                        .forEach(extension -> byExtension.put(extension.toLowerCase(Locale.ROOT), entry.arg(0))));
+    }
+
+    static boolean isStandard(Directive types) {
+        return types.file().path().endsWith("mime.types");
+    }
+
+    /** Splits a flow by the media type that its route must set, which is "" for none. */
+    static Map<RequestFlow, String> split(FlowEnding end, Translation out) {
+        RequestFlow flow = end.flow();
+        for (FileAttempt attempt : flow.files) {
+            FileTypes types = new FileTypes(attempt.scope());
+            if (types.isRestricted()) {
+                if (end.kind() == FlowEnding.Kind.FILES
+                        && flow.files.size() == 1
+                        && attempt.names().size() == 1) {
+                    return types.byName(flow, attempt, out);
+                }
+                types.refuse(out);
+            }
+        }
+        return Map.of(flow, "");
+    }
+
+    /** For a location whose files the route of another one serves. */
+    static void refuseIfRestricted(RouteDraft draft, NginxScope location) {
+        FileTypes types = new FileTypes(location);
+        if (types.isRestricted()) {
+            types.refuse(draft.context().out());
+        }
+    }
+
+    private static boolean includesStandardTypes(NginxScope scope) {
+        return scope.own("include").stream().anyMatch(include -> include.arg(0).matches("(?:.*/)?mime\\.types"));
+    }
+
+    private boolean isRestricted() {
+        return ACTIVE_EXTENSIONS.stream()
+                .filter(extension -> byExtension.containsKey(extension) || extension.matches("html|svg|xml"))
+                .map(this::typeOf)
+                .anyMatch(type -> !type.isEmpty() && !type.matches(ACTIVE_TYPE));
+    }
+
+    private String typeOf(String name) {
+        return byExtension.getOrDefault(
+                name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT), otherwise);
+    }
+
+    private Map<RequestFlow, String> byName(RequestFlow flow, FileAttempt attempt, Translation out) {
+        Map<String, List<String>> extensions = new LinkedHashMap<>();
+        byExtension.forEach((extension, type) ->
+                extensions.computeIfAbsent(type, key -> new ArrayList<>()).add(Pcre.quote(extension)));
+        Map<String, String> byRegex = new LinkedHashMap<>();
+        extensions.forEach((type, list) -> byRegex.put("\\.(" + String.join("|", list) + ")$", type));
+        attempt.index().stream().limit(1).forEach(index -> byRegex.put("/$", typeOf(index)));
+        byRegex.values().removeIf(otherwise::equals);
+
+        boolean triesFile = attempt.directive().name().equals("try_files");
+        NginxText name = triesFile && attempt.names().get(0).constant() != null
+                ? attempt.names().get(0)
+                : attempt.path();
+        Map<RequestFlow, String> types = new LinkedHashMap<>();
+        List<RequestFlow> rest = List.of(flow);
+        for (Map.Entry<String, String> row : byRegex.entrySet()) {
+            TextPattern pattern = TextPattern.regex(row.getKey(), true);
+            Split split = new Split();
+            if (pattern != null) {
+                rest.forEach(each -> split.add(TextTests.split(each, name, List.of(pattern), List.of())));
+            }
+            if (pattern == null || !split.unknown().isEmpty()) {
+                refuse(out);
+            }
+            split.yes().forEach(each -> types.put(each, row.getValue()));
+            rest = split.no();
+        }
+        rest.forEach(each -> types.put(each, otherwise));
+        return types;
+    }
+
+    private void refuse(Translation out) {
+        out.refusedGuard(
+                blocks.get(blocks.size() - 1),
+                "the path alone does not decide the media type here, and a browser could run"
+                        + " these files; set Content-Type in response-headers");
+    }
+}
