@@ -51,7 +51,8 @@ public record ListenerConfig(
         Policies policies,
         SocketFileConfig socketFile,
         BandwidthGroupConfig bandwidthGroup,
-        boolean http3) {
+        boolean http3,
+        boolean strictHost) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
@@ -110,6 +111,7 @@ public record ListenerConfig(
                 Policies.NONE,
                 SocketFileConfig.DEFAULT,
                 null,
+                false,
                 false);
     }
 }

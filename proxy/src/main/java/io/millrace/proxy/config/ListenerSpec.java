@@ -55,6 +55,11 @@ public final class ListenerSpec {
             "drop",
             "Request headers with _ in their name: remove them (drop), respond 400 (refuse) or forward them"
                     + " (allow) (http only)");
+    static final Key<Boolean> STRICT_HOST = Key.withDefault(
+            "strict-host",
+            Scalars.bool(),
+            "false",
+            "Respond 400 if Host differs from the host and port of an absolute request target (http only)");
 
     static final Key<Values> TLS = Key.optional(
             "tls",
@@ -78,7 +83,7 @@ public final class ListenerSpec {
 
     /** What means nothing where no HTTP is read. */
     static final List<Key<?>> HTTP_ONLY = PolicySpec.withListenerKeys(
-            RouteSpec.PATH_FORM, TIMEOUTS, FORWARDED, UNDERSCORE_NAMES, HTTP2, Http3Spec.KEY);
+            RouteSpec.PATH_FORM, TIMEOUTS, FORWARDED, UNDERSCORE_NAMES, STRICT_HOST, HTTP2, Http3Spec.KEY);
 
     /** What means nothing where there are no connections. */
     static final List<Key<?>> CONNECTIONS_ONLY =
@@ -100,6 +105,7 @@ public final class ListenerSpec {
                     LIMITS,
                     FORWARDED,
                     UNDERSCORE_NAMES,
+                    STRICT_HOST,
                     TLS,
                     HTTP2,
                     Http3Spec.KEY,
@@ -177,6 +183,7 @@ public final class ListenerSpec {
                 PolicySpec.listenerPolicies(listener),
                 UnixSocketSpec.build(listener),
                 BandwidthGroupSpec.build(root, listener),
-                Http3Spec.enabled(listener));
+                Http3Spec.enabled(listener),
+                listener.of(STRICT_HOST));
     }
 }

@@ -35,7 +35,8 @@ final class TlsSpec {
             "unknown-names",
             Scalars.oneOf(UnknownNames.class),
             "default",
-            "When no certificate matches the SNI name: send the default certificate, or refuse the handshake");
+            "When no certificate matches the SNI name: send the default certificate, or refuse the handshake."
+                    + " strict also refuses clients without SNI");
     static final Key<TlsProfile> PROFILE = Key.withDefault(
             "profile",
             Scalars.oneOf(TlsProfile.class),

@@ -92,7 +92,12 @@ public final class RouteTables {
     /** The limits under which the listener parses a request before it is routed. */
     public static HeadRules headRules(ListenerConfig listener) {
         ListenerLimits limits = listener.limits();
-        return new HeadRules(limits.headBytes(), limits.targetBytes(), limits.fields(), underscoreNames(listener));
+        return new HeadRules(
+                limits.headBytes(),
+                limits.targetBytes(),
+                limits.fields(),
+                underscoreNames(listener),
+                listener.strictHost());
     }
 
     private static UnderscoreNames underscoreNames(ListenerConfig listener) {

@@ -150,6 +150,15 @@ class TlsHandshakeIT {
     }
 
     @Test
+    void aClientWithoutSniCanBeRefused() throws Exception {
+        try (TestNode node = TestNode.start(https("unknown-names: strict"))) {
+            assertThat(shownTo(node, "a.example.com")).isEqualTo("CN=a.example.com");
+            assertThatThrownBy(() -> shownTo(node, null)).hasMessageContaining("unrecognized_name");
+            assertThatThrownBy(() -> shownTo(node, "b.example.net")).hasMessageContaining("unrecognized_name");
+        }
+    }
+
+    @Test
     void aClientThatSpeaksNothingOfWhatIsSpokenHereIsToldSo() throws Exception {
         try (TestNode node = TestNode.start(https(""))) {
             assertThatThrownBy(() -> TlsClients.connect(node.web(), "a.example.com", "spdy/1"))

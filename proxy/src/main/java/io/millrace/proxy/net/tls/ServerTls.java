@@ -242,7 +242,9 @@ public final class ServerTls {
         if (named != null) {
             return named;
         }
-        boolean refused = serverNameOrNull != null && plan.config().unknownNames() == UnknownNames.REFUSE;
+        UnknownNames unknown = plan.config().unknownNames();
+        boolean refused =
+                unknown == UnknownNames.STRICT || (serverNameOrNull != null && unknown == UnknownNames.REFUSE);
         ServerContext first = refused ? null : current.choice().first(ecdsa);
         return first != null || refused ? first : managed.fallback(serverNameOrNull);
     }
@@ -268,7 +270,7 @@ public final class ServerTls {
 
     /** Whether a connection is for the name alone that its handshake was for. */
     boolean bindsToName() {
-        return plan.config().clientAuth() != null || plan.config().unknownNames() == UnknownNames.REFUSE;
+        return plan.config().clientAuth() != null || plan.config().unknownNames() != UnknownNames.DEFAULT;
     }
 
     /** Whether clients are asked for certificates. */

@@ -95,7 +95,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
                 ? tls.challengeEngineOrNull(entrance.worker().allocator(), hello)
                 : tls.newEngineOrNull(entrance.worker().allocator(), serverName, hello.ecdsa());
         if (engine == null) {
-            String reason = "no certificate for the name " + serverName;
+            String reason = serverName == null ? "no SNI name" : "no certificate for the name " + serverName;
             Greeting.refuse(entrance, EntranceFailure.UNKNOWN_NAME, reason, Alert.UNRECOGNIZED_NAME);
             return;
         }

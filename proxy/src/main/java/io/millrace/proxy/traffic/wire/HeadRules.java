@@ -7,13 +7,19 @@ package io.millrace.proxy.traffic.wire;
  * @param maxTargetBytes longest request target in bytes, inclusive; beyond it 414
  * @param maxFields most field lines, inclusive, and most names one head may list in Connection; beyond it 431
  * @param underscoreNames what becomes of request fields with an underscore in the name; responses keep theirs
+ * @param strictHost whether Host must equal the authority of an absolute-form target
  */
-public record HeadRules(int maxHeadBytes, int maxTargetBytes, int maxFields, UnderscoreNames underscoreNames) {
+public record HeadRules(
+        int maxHeadBytes, int maxTargetBytes, int maxFields, UnderscoreNames underscoreNames, boolean strictHost) {
 
     public HeadRules {
         requirePositive("maxHeadBytes", maxHeadBytes);
         requirePositive("maxTargetBytes", maxTargetBytes);
         requirePositive("maxFields", maxFields);
+    }
+
+    public HeadRules(int maxHeadBytes, int maxTargetBytes, int maxFields, UnderscoreNames underscoreNames) {
+        this(maxHeadBytes, maxTargetBytes, maxFields, underscoreNames, false);
     }
 
     private static void requirePositive(String name, int value) {

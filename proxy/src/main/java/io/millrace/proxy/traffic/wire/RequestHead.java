@@ -454,7 +454,7 @@ public final class RequestHead extends Head {
         int end = valueEnd(field);
         int colon = start == end ? end : Authority.hostEndOrMinusOne(bytes(), start, end);
         boolean emptyBesideAuthority = start == end && target.form() == TargetForm.ABSOLUTE;
-        if (colon < 0 || emptyBesideAuthority) {
+        if (colon < 0 || emptyBesideAuthority || (rules().strictHost() && differsFromTarget(start, end))) {
             return Refusal.BAD_HOST;
         }
         hostStart = start;
@@ -464,6 +464,11 @@ public final class RequestHead extends Head {
             drop(field);
         }
         return null;
+    }
+
+    private boolean differsFromTarget(int start, int end) {
+        return target.form() == TargetForm.ABSOLUTE
+                && !Octets.sameAnyCase(bytes(), start, end, target.authorityStart(), target.pathStart());
     }
 
     private boolean takeAuthority() {
