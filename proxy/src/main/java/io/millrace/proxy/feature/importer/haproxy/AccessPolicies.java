@@ -7,6 +7,7 @@ import io.millrace.proxy.feature.importer.core.UniqueNames;
 import io.millrace.proxy.feature.importer.haproxy.Criterion.Comparison;
 import io.millrace.proxy.feature.importer.haproxy.Criterion.Subject;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +29,20 @@ final class AccessPolicies {
         return Criterion.of(Subject.AUTHENTICATED, file, Comparison.PRESENT, List.of());
     }
 
-    /** Its values are the rate, and the kind and name of the key. */
+    static RuleState.Tracker tracker(ProxyRule rule, RuleState state, HaproxyModel model) {
+        SampleExpression key = SampleExpression.parse(rule.arg(0));
+        String name = Objects.requireNonNullElse(
+                Words.after(rule.args(), "table"), rule.section().name());
+        ProxySection table = rule.args().contains("table") ? model.table(rule.section(), name) : rule.section();
+        String header =
+                key.fetch().startsWith("cook") ? "Cookie" : key.argument().replaceFirst(",.*", "");
+        HeaderChanges.Change edit = state.headers.of(header);
+        // A rate-limit reads the whole header, as the client sent it.
+        boolean forgeable = edit.removes() || !edit.values().isEmpty() || FormatText.isProxyChain(header);
+        return new RuleState.Tracker(key, forgeable || !table.name().equals(name) ? null : table);
+    }
+
+    /** Its name is that of the table. Its values are the rate, and the kind and name of the key. */
     static Condition overRate(
             String fetch, String argument, AclPatterns patterns, RuleState state, ProxyRule rule, HaproxyModel model) {
         Matcher rate = RATE_FETCH.matcher(fetch);
@@ -39,17 +53,22 @@ final class AccessPolicies {
         RuleState.Tracker tracker = fetch.startsWith("src")
                 ? state.trackers.values().stream()
                         .filter(tracked -> tracked.key().fetch().equals("src"))
-                        .filter(tracked -> tracked.table().equals(model.table(rule.section(), argument)))
+                        .filter(tracked -> model.table(rule.section(), argument).equals(tracked.table()))
                         .findFirst()
                         .orElse(null)
                 : state.trackers.get(counter);
         if (tracker == null && !fetch.startsWith("src")) {
             return Condition.FALSE;
         }
-        Directive table = tracker == null ? null : tracker.table().last("stick-table");
+        ProxySection owner = tracker == null ? null : tracker.table();
+        String named = fetch.startsWith("sc_") ? argument.replaceFirst("[^,]*,?", "") : argument;
+        Directive table = owner == null ? null : owner.last("stick-table");
         Matcher period = PERIOD.matcher(table == null ? "" : String.join(" ", table.args()));
         List<String> limit = patterns.values();
         if (tracker == null
+                || owner == null
+                || table == null
+                || !(named.isEmpty() || named.equals(owner.name()))
                 || !period.find()
                 || limit.size() != 2
                 || !limit.get(0).matches("g[te]")) {
@@ -62,9 +81,16 @@ final class AccessPolicies {
             throw new Untranslatable(
                     "rate-limit counts by address, header, cookie or query parameter; write it by hand");
         }
-        long seconds = Math.max(1, Words.time(period.group(1)).toSeconds());
-        List<String> values = List.of(allowed + "/" + (seconds == 1 ? "" : seconds) + "s", kind, key.argument());
-        return Condition.of(Criterion.of(Subject.OVER_RATE, "", Comparison.EQUALS, values));
+        if (table.args().contains("peers")) {
+            model.out()
+                    .refusedGuard(
+                            table,
+                            "each node would count alone; set up a cluster, and add scope: cluster to the rate-limit");
+        }
+        long millis = Math.max(1, Words.time(period.group(1)).toMillis());
+        String time = millis % 1000 != 0 ? millis + "ms" : millis == 1000 ? "s" : millis / 1000 + "s";
+        List<String> values = List.of(allowed + "/" + time, kind, key.argument());
+        return Condition.of(Criterion.of(Subject.OVER_RATE, owner.name(), Comparison.EQUALS, values));
     }
 
     /** Millrace's word for what a sample fetch takes from a request; null if it has none. */
@@ -110,8 +136,8 @@ final class AccessPolicies {
         } else {
             List<String> values = test.values();
             Object by = key(values.get(1), values.get(2));
-            policies.put(key, Mapping.of("by", by.equals("source") ? null : by).put("rate", values.get(0)));
-            out.differs(line, "requests above the rate get 429 and are not counted; each rate-limit counts by itself");
+            policies.put(key, new SharedTables.Limit(test.name(), by, values.get(0)));
+            out.differs(line, "requests above the rate get 429 and are not counted");
         }
     }
 }

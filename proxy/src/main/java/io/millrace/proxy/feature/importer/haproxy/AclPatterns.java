@@ -148,6 +148,9 @@ record AclPatterns(String method, boolean ignoreCase, List<String> values) {
     }
 
     Condition onCookie(String name) {
+        if (name.isEmpty()) {
+            throw new Untranslatable("it takes any cookie; name one, or match the Cookie header with a regex");
+        }
         String start = "(?:^|[;,])\\s*" + Words.quoted(name) + "\\s*=\\s*";
         Criterion test = criterion(Subject.HEADER, "Cookie");
         if (method.equals("found")) {
@@ -156,7 +159,8 @@ record AclPatterns(String method, boolean ignoreCase, List<String> values) {
         if (!method.matches("str|beg|end|sub")) {
             throw new Untranslatable("this test of a cookie has no equivalent; match the Cookie header with a regex");
         }
-        String before = method.matches("end|sub") ? "[^;,]*" : "";
+        // A separator inside quotes does not end the value.
+        String before = method.matches("end|sub") ? "[^;,]*(?:\".*)?" : "";
         String after = method.matches("str|end") ? "\\s*(?:[;,]|$)" : "";
         List<String> expressions = values.stream()
                 .map(value -> start + before + Words.quoted(value) + after)

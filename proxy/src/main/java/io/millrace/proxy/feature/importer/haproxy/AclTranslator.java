@@ -126,7 +126,8 @@ final class AclTranslator {
             }
             if (variable.sample().fetch().matches("f?hdr|cook")
                     && !variable.sample().argument().equalsIgnoreCase("host")) {
-                approximate(false, "every value of a header or cookie is compared, not only the variable's");
+                approximate(
+                        widerCouldAdmit(), "every value of a header or cookie is compared, not only the variable's");
             }
             return test(variable.sample().followedBy(sample.converters()), written, variable.then());
         }
@@ -142,8 +143,8 @@ final class AclTranslator {
                 fetch = "host name";
             } else if (converter.equals("not") && patterns.values().isEmpty()) {
                 inverted = !inverted;
-            } else if (converter.equals("url_dec") && (!rule.allows() || !negated)) {
-                approximate(rule.denies() || leadsToDenial(), "percent-escapes are not decoded for the comparison");
+            } else if (converter.equals("url_dec") && (!permits() || !negated)) {
+                approximate(restricts(), "percent-escapes are not decoded for the comparison");
             } else {
                 throw SampleExpression.unknownConverter(converter);
             }
@@ -153,14 +154,19 @@ final class AclTranslator {
     }
 
     private Condition fetch(String fetch, String argument, AclPatterns patterns, RuleState state) {
-        boolean guards = rule.denies() || rule.allows();
         return switch (fetch) {
             case "always_true", "wait_end" -> Condition.TRUE;
             case "always_false" -> Condition.FALSE;
             case "ssl_fc" -> patterns.onFlag(bind.tls());
-            case "dst_port" -> Condition.of(patterns.acceptsNumber(bind.knownPort()));
+            case "dst_port" -> {
+                if ((restricts() || permits()) && bind.frontend().mentions("accept-proxy")) {
+                    throw new Untranslatable(
+                            "routes cannot test the port in a PROXY header; give each port its own listener");
+                }
+                yield Condition.of(patterns.acceptsNumber(bind.knownPort()));
+            }
             case "env" -> {
-                if (!model.environment().containsKey(argument) && (negated ? rule.allows() : rule.denies())) {
+                if (!model.environment().containsKey(argument) && (negated ? permits() : restricts())) {
                     throw new Untranslatable(
                             "its environment variable is not set; set it, even empty, and import again");
                 }
@@ -180,7 +186,9 @@ final class AclTranslator {
                 if (bind.tls() != fetch.equals("ssl_fc_sni")) {
                     yield Condition.FALSE;
                 } else if (bind.http()) {
-                    approximate(guards, "the request's host is compared in place of the SNI name");
+                    approximate(
+                            rule.denies() || permits() || rule.action().matches("track-sc.*|set-var.*"),
+                            "the request's host is compared in place of the SNI name");
                 }
                 yield hostName(patterns);
             }
@@ -197,7 +205,10 @@ final class AclTranslator {
             }
             case "nbsrv" -> {
                 boolean whenUp = patterns.acceptsNumber(1);
-                if (!rule.denies() || whenUp != negated || patterns.acceptsNumber(2) != whenUp) {
+                if (!rule.denies()
+                        || !isOnlyBackend(argument)
+                        || whenUp != negated
+                        || patterns.acceptsNumber(2) != whenUp) {
                     throw new Untranslatable("routes cannot count live servers; make the other servers a backup zone");
                 }
                 approximate(false, "left out; a pool without a healthy endpoint responds 503 or closes the connection");
@@ -208,18 +219,22 @@ final class AclTranslator {
                     throw new Untranslatable(
                             "routes cannot test client certificates; use a listener that requires one");
                 }
-                yield Condition.of(bind.tls() && (!fetch.equals("ssl_c_verify") || patterns.acceptsNumber(0)));
+                yield Condition.of(bind.tls())
+                        .and(
+                                fetch.equals("ssl_c_verify")
+                                        ? Condition.of(patterns.acceptsNumber(0))
+                                        : patterns.onFlag(true));
             }
             default -> {
                 if (!bind.http()) {
                     throw Untranslatable.keyword("sample fetch", fetch);
                 }
-                yield httpFetch(fetch, argument, patterns, state, guards);
+                yield httpFetch(fetch, argument, patterns, state);
             }
         };
     }
 
-    private Condition httpFetch(String fetch, String argument, AclPatterns patterns, RuleState state, boolean guards) {
+    private Condition httpFetch(String fetch, String argument, AclPatterns patterns, RuleState state) {
         return switch (fetch) {
             case "proto_http" -> Condition.TRUE;
             case "method", "capture.req.method" -> {
@@ -236,7 +251,7 @@ final class AclTranslator {
                 if (patterns.values().stream().anyMatch(value -> value.matches(".*(://|=|\\\\\\?).*|[^(\\[]*\\?.*"))) {
                     throw new Untranslatable("it compares the query or the scheme; use match.path and match.query");
                 } else if (!patterns.method().equals("beg")) {
-                    approximate(guards || leadsToDenial(), "only the path is compared, without the query");
+                    approximate(restricts() || permits(), "only the path is compared, without the query");
                 }
                 yield path(patterns, fetch.startsWith("capture") ? new RuleState() : state);
             }
@@ -245,6 +260,9 @@ final class AclTranslator {
             case "host name" -> header("Host", state, hostName(patterns));
             case "capture.req.hdr" -> {
                 String name = FormatText.captured(bind.frontend(), argument);
+                if (name != null && !patterns.method().equals("found")) {
+                    approximate(restricts() || permits(), "every line of the header is compared, at its full length");
+                }
                 yield name == null ? Condition.FALSE : patterns.onHeader(headerName(name), false);
             }
             case "hdr_cnt", "fhdr_cnt" -> {
@@ -253,14 +271,14 @@ final class AclTranslator {
                         && IntStream.range(2, 102).anyMatch(count -> patterns.acceptsNumber(count) != once)) {
                     throw new Untranslatable("routes cannot count headers; test whether the header is present");
                 }
-                Condition present =
-                        httpFetch("hdr", argument, new AclPatterns("found", false, List.of()), state, guards);
+                Condition present = httpFetch("hdr", argument, new AclPatterns("found", false, List.of()), state);
                 yield once == patterns.acceptsNumber(0) ? Condition.of(once) : once ? present : present.negate();
             }
             case "cook" -> header("Cookie", state, patterns.onCookie(argument));
             case "urlp", "url_param" -> {
                 approximate(
-                        (guards && negated != rule.denies()) || (leadsToDenial() && !negated),
+                        (negated ? permits() : restricts())
+                                || (widerCouldAdmit() && !patterns.method().matches("str|found")),
                         "query parameters are decoded, and only & separates them");
                 yield patterns.onQuery(headerName(argument));
             }
@@ -279,11 +297,32 @@ final class AclTranslator {
         };
     }
 
-    /** Whether the rule selects a backend without servers, or sets a variable that a denial could test. */
-    private boolean leadsToDenial() {
+    /** Whether a request could gain by escaping the rule. A denial may test the variable that it sets. */
+    private boolean restricts() {
         ProxySection backend =
                 rule.action().equals("use_backend") ? model.backends().get(rule.arg(0)) : null;
-        return backend == null ? rule.action().startsWith("set-var") : !backend.hasServers();
+        if (backend != null) {
+            return !backend.hasServers() || backend.hasDenials();
+        }
+        return rule.denies()
+                || rule.action().matches("set-var.*|track-sc.*|redirect")
+                || (!rule.isOnResponse() && rule.action().matches("(set|del|replace)-header|reqi?del"));
+    }
+
+    /** Whether a request could gain by meeting the rule, or its response could then reach others. */
+    private boolean permits() {
+        return rule.allows() || rule.action().matches("cache-(use|store)|set-var.*");
+    }
+
+    /** Whether the current term must not hold for more requests than in HAProxy. */
+    private boolean widerCouldAdmit() {
+        return negated ? restricts() : permits();
+    }
+
+    private boolean isOnlyBackend(String name) {
+        ProxySection section = rule.section();
+        String only = section.has("default_backend") ? section.value("default_backend") : section.name();
+        return !section.has("use_backend") && only.equals(name.isEmpty() ? section.name() : name);
     }
 
     private Condition hostName(AclPatterns patterns) {

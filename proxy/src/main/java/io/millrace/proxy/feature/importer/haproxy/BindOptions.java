@@ -22,6 +22,10 @@ final class BindOptions {
                     + "|tls-ticket-keys|name|id|guid-prefix|backlog|maxconn|mss|nice|process|thread|shards|tcp-ut|mode|user|uid"
                     + "|group|gid|idle-ping|label|quic-(cc-algo|socket)|nbconn";
 
+    /** A line of a crt-list whose options demand no more than the default profile does. */
+    private static final String HARMLESS_ENTRY = "[^\\[]*\\[(?:\\s|(?:alpn|npn|ocsp-update)\\s+[^\\s\\]]+|allow-0rtt"
+            + "|no-alpn|ssl-min-ver\\s+TLSv1\\.[0-2])*+].*";
+
     private final Directive line;
     private final HaproxyModel model;
     private final Map<String, String> options;
@@ -45,6 +49,10 @@ final class BindOptions {
         return isTls() && "required".equals(options.get("verify"));
     }
 
+    boolean isIpv6Only() {
+        return options.containsKey("v6only");
+    }
+
     boolean acceptsProxy() {
         return options.containsKey("accept-proxy");
     }
@@ -60,9 +68,8 @@ final class BindOptions {
                 .put("group", options.getOrDefault("group", options.get("gid")));
         keys.put("socket", unix && !socket.isEmpty() ? socket : null);
         note("transparent", "the address must be local; see ha.addresses");
-        note("maxconn", "this address has no limit of its own");
-        note("v6only", "an IPv6 wildcard address also accepts IPv4 clients");
-        return keys;
+        String maxconn = options.get("maxconn");
+        return keys.put("max-connections", maxconn == null ? null : Words.limit(maxconn));
     }
 
     private Mapping tls(boolean http) {
@@ -74,6 +81,13 @@ final class BindOptions {
                 for (String entry : model.entries(line, line.arg(++i))) {
                     if (entry.matches(".*\\[.*(verify|ca-file).*")) {
                         throw new Untranslatable("client-auth applies to a whole listener; give those names their own");
+                    } else if (entry.contains("[") && !entry.matches(HARMLESS_ENTRY)) {
+                        throw new Untranslatable(
+                                "TLS options apply to a whole listener; move them from the crt-list to this line");
+                    } else if (options.containsKey("strict-sni")
+                            && entry.replaceFirst("\\s*\\[.*]", "").matches(".*\\s.*")) {
+                        throw new Untranslatable(
+                                "all names of a certificate are served; remove the filters, and deny the other hosts");
                     } else if (entry.matches(".*\\s.*")) {
                         model.out()
                                 .differs(
@@ -86,13 +100,15 @@ final class BindOptions {
         if (certificates.isEmpty()) {
             throw new Untranslatable("it names no certificate; add crt");
         }
-        boolean modern = "TLSv1.3".equals(options.get("ssl-min-ver"))
-                || options.containsKey("force-tlsv13")
-                || options.containsKey("no-tlsv12");
+        TlsOptions.check(options, "bind", line, model);
+        Directive lifetime = model.global().last("tune.ssl.lifetime");
+        if (lifetime != null) {
+            model.out().differs(lifetime, "TLS sessions are not resumed; see tls.tickets");
+        }
         Mapping tls = Mapping.of("certificates", Mapping.oneOrList(new LinkedHashSet<>(certificates)))
-                .put("profile", modern ? "modern" : null)
-                .put("unknown-names", options.containsKey("strict-sni") ? "refuse" : null)
-                .put("tickets", options.containsKey("no-tls-tickets") ? "off" : null);
+                .put("profile", TlsOptions.isModern(options) ? "modern" : null)
+                .put("unknown-names", options.containsKey("strict-sni") ? "strict" : null)
+                .put("tickets", options.containsKey("no-tls-tickets") || lifetime != null ? "off" : null);
         String alpn = options.get("alpn");
         tls.put("alpn", http || alpn == null ? null : List.of(alpn.split(",", -1)));
         String verify = options.getOrDefault("verify", "none");
@@ -108,7 +124,6 @@ final class BindOptions {
                     .put("ca", LineOptions.file(ca, base))
                     .put("crl", crl == null ? null : LineOptions.file(crl, base));
         }
-        note("strict-sni", "clients without SNI get the first certificate");
         note("(ca|crt)-ignore-err", "an invalid client certificate always fails the handshake");
         note(
                 "ciphers|ciphersuites|curves|ecdhe|ssl-max-ver|force-(sslv3|tlsv1[0-2])|no-tlsv13",

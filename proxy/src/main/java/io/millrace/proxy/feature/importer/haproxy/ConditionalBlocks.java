@@ -32,6 +32,7 @@ final class ConditionalBlocks {
     private final Deque<Branch> open = new ArrayDeque<>();
     private final Map<String, String> environment;
     private boolean dependsOnUnset;
+    private boolean dependsOnBuild;
 
     ConditionalBlocks(Map<String, String> environment) {
         this.environment = environment;
@@ -43,7 +44,12 @@ final class ConditionalBlocks {
 
     /** Whether a condition of the open blocks named a variable that is not set. */
     boolean dependsOnUnset() {
-        return dependsOnUnset;
+        return dependsOnUnset && !open.isEmpty();
+    }
+
+    /** Whether a condition of the open blocks tested HAProxy's version or features. */
+    boolean dependsOnBuild() {
+        return dependsOnBuild && !open.isEmpty();
     }
 
     boolean isClosed() {
@@ -52,6 +58,7 @@ final class ConditionalBlocks {
 
     void follow(Directive line) throws ImportException {
         dependsOnUnset &= !open.isEmpty();
+        dependsOnBuild &= !open.isEmpty();
         if (line.name().equals(".if")) {
             open.push(skipping() ? Branch.DONE : branch(line));
         } else if (open.isEmpty()) {
@@ -92,6 +99,7 @@ final class ConditionalBlocks {
 
     private String predicate(String name, String first, @Nullable String second) {
         dependsOnUnset |= name.equals("defined") && !environment.containsKey(first);
+        dependsOnBuild |= !name.matches("defined|str.*");
         Boolean holds = switch (name) {
             case "defined" -> environment.containsKey(first);
             case "streq" -> first.equals(second);

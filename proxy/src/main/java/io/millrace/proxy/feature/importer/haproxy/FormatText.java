@@ -63,6 +63,11 @@ final class FormatText {
         return Words.number(index) < names.size() ? names.get(Words.number(index)) : null;
     }
 
+    /** Whether proxies append to this header, so that only the last item, which HAProxy reads, can be trusted. */
+    static boolean isProxyChain(String header) {
+        return header.matches("(?i)(x-forwarded-for|forwarded)(,.*)?");
+    }
+
     String template(String format, RuleState state) {
         StringBuilder template = new StringBuilder();
         StringBuilder text = new StringBuilder();
@@ -149,7 +154,10 @@ final class FormatText {
                     ? ""
                     : change.values().get(change.values().size() - 1);
         }
-        if (!name.equalsIgnoreCase("host")) {
+        if (isProxyChain(name)) {
+            throw new Untranslatable(
+                    "a client can forge the start of this header; use trusted-proxies and %{real_client}");
+        } else if (!name.equalsIgnoreCase("host")) {
             model.out().differs(rule.line(), "the value is the header's first line; an empty value is not sent");
         }
         return "%{header." + Words.lower(name) + "}";

@@ -23,6 +23,7 @@ final class FrontendTranslator {
     private final HaproxyModel model;
     private final Translation out;
     private final PoolTranslator pools;
+    private final SharedTables tables;
     private final ProxySection frontend;
     private final boolean http;
 
@@ -30,8 +31,10 @@ final class FrontendTranslator {
     private final Map<Mapping, List<HaproxyAddress>> listeners = new LinkedHashMap<>();
 
     private final Map<BindContext, Mapping> routing = new HashMap<>();
+    private final Map<HaproxyAddress, Directive> ipv6Only = new HashMap<>();
 
-    FrontendTranslator(ProxySection frontend, HaproxyModel model, PoolTranslator pools) {
+    FrontendTranslator(ProxySection frontend, HaproxyModel model, PoolTranslator pools, SharedTables tables) {
+        this.tables = tables;
         this.model = model;
         this.out = model.out();
         this.pools = pools;
@@ -58,17 +61,24 @@ final class FrontendTranslator {
                     .map(HaproxyAddress::text)
                     .distinct()
                     .toList();
+            for (HaproxyAddress address : addresses) {
+                Directive line = ipv6Only.get(address);
+                if (line != null && !addresses.contains(new HaproxyAddress("", address.port()))) {
+                    out.refusedGuard(
+                            line, "[::] also accepts IPv4 clients; bind one IPv6 address, or deny 0.0.0.0/0 in access");
+                }
+            }
             String port = addresses.get(0).port();
             for (int from = 0; from < texts.size(); from += MAX_ADDRESSES) {
                 out.addListener(frontend.name() + (listeners.size() > 1 ? "-" + port : ""))
                         .put(
                                 "bind",
                                 Mapping.oneOrList(texts.subList(from, Math.min(texts.size(), from + MAX_ADDRESSES))))
-                        .putAll(keys);
+                        .putAll(tables.write(keys, header));
             }
         });
         if (listeners.size() > 1) {
-            model.setting(frontend, "maxconn", line -> out.differs(line, "each listener of a frontend has this limit"));
+            new FrontendLimits(frontend, model).share(listeners.keySet());
         }
         if (http && !listeners.isEmpty()) {
             out.differs(
@@ -77,7 +87,7 @@ final class FrontendTranslator {
                             + " behind another proxy, set forwarded.trusted-proxies");
         }
         if (!http && !frontend.has("mode")) {
-            frontend.matching("block|http-request (auth|deny|tarpit|reject|silent-drop|return)")
+            frontend.matching("block|redirect|http-(request|response) .*")
                     .forEach(rule -> out.refusedGuard(
                             rule, "it needs mode http; import the file that sets it too, or delete the rule"));
         }
@@ -117,6 +127,9 @@ final class FrontendTranslator {
                                             rule,
                                             "it tests the proxy's own address; list the allowed proxies in proxy-protocol.from"));
                 }
+                if (options.isIpv6Only() && address.host().matches("\\[[0:]+]|.*\\$.*")) {
+                    ipv6Only.put(address, line);
+                }
                 settings(keys);
                 keys.putAll(routes);
                 if (Stream.of("pool", "routes", "respond", "redirect").anyMatch(keys::has)) {
@@ -145,12 +158,9 @@ final class FrontendTranslator {
     }
 
     private void settings(Mapping keys) {
-        model.setting(frontend, "maxconn", line -> keys.put("max-connections", Words.limit(line.arg(0))));
-        keys.put("when-full", keys.has("max-connections") || model.global().has("maxconn") ? "wait" : null);
+        new FrontendLimits(frontend, model).write(keys, http);
         if (http) {
-            Mapping timeouts = Mapping.of("request-head", model.timeout(frontend, "http-request", "client"))
-                    .put("client-idle", model.timeout(frontend, "http-keep-alive", "http-request", "client"));
-            keys.put("timeouts", timeouts.isEmpty() ? null : timeouts);
+            keys.put("strict-host", true);
             String names = frontend.value("option http-restrict-req-hdr-names");
             keys.put("underscore-names", names.equals("delete") ? null : names.equals("reject") ? "refuse" : "allow");
             for (Directive line :

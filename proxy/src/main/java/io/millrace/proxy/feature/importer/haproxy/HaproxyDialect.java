@@ -48,11 +48,12 @@ public final class HaproxyDialect implements Dialect {
         StatsPages.translate(
                 proxies.stream().filter(proxy -> !proxy.has("disabled")).toList(), out);
         PoolTranslator pools = new PoolTranslator(model);
+        SharedTables tables = new SharedTables(out);
         for (ProxySection frontend : model.frontends()) {
             if (frontend.has("disabled")) {
                 out.differs(frontend.header(), "left out, because it is disabled");
             } else if (!StatsPages.isAll(frontend)) {
-                new FrontendTranslator(frontend, model, pools).translate();
+                new FrontendTranslator(frontend, model, pools, tables).translate();
             }
         }
         pools.finish();
@@ -69,7 +70,13 @@ public final class HaproxyDialect implements Dialect {
             case "peers" -> leaveOut(section, out, "tables are not shared; see cluster");
             case "mailers" -> leaveOut(section, out, "no mail is sent; see alarms");
             case "program" -> leaveOut(section, out, "Millrace starts no programs; run it as a service of its own");
-            case "cache" -> leaveOut(section, out, "all routes share one cache with Millrace's limits; see cache.size");
+            case "cache" -> {
+                out.differs(section, "all routes share one cache with Millrace's limits; see cache.size");
+                section.children().stream()
+                        .filter(line -> line.name()
+                                .matches("total-max-size|max-(object-size|age|secondary-entries)|process-vary"))
+                        .forEach(out::translated);
+            }
             case "http-errors" -> leaveOut(section, out, "name files with only the body in error-pages");
             default ->
                 out.refused(section, "Millrace has no equivalent of this section; keep a program that does its job");

@@ -185,7 +185,11 @@ final class HaproxyModel {
             try {
                 translation.accept(line);
             } catch (Untranslatable e) {
-                out.refused(line, e.whatToDo());
+                if (name.matches("balance|cookie|appsession|retries|hard-stop-after")) {
+                    out.refused(line, e.whatToDo());
+                } else {
+                    out.refusedGuard(line, e.whatToDo());
+                }
             }
         }
     }

@@ -74,8 +74,12 @@ final class HaproxyParser {
                 out.differs(line, "evaluated now, for HAProxy 3.2 and this environment; other branches are left out");
             }
         } else if (blocks.skipping()) {
-            if (blocks.dependsOnUnset() && ProxyRule.denies(line.name().replaceFirst(".* ", ""))) {
+            if (blocks.dependsOnUnset() && couldGuard(line)) {
                 out.refusedGuard(line, "an .if skips it while a variable is not set; check the environment");
+            } else if (blocks.dependsOnBuild()
+                    && couldGuard(line)
+                    && !line.name().matches("bind|server")) {
+                out.refusedGuard(line, "an .if skips it for HAProxy 3.2; keep only the branch that applies");
             }
         } else if (line.name().matches("\\.(diag|notice|warning)")) {
             out.ignored(line);
@@ -89,6 +93,10 @@ final class HaproxyParser {
                     line.file(), line.line(), "line outside a section (expected: global, defaults, frontend, ...)");
         } else {
             lines.add(line);
+            if ((blocks.dependsOnUnset() || blocks.dependsOnBuild())
+                    && line.name().matches("acl|.* (allow|accept)")) {
+                out.refusedGuard(line, "its .if may not hold on the old machine; keep only the branch that applies");
+            }
             if (!variables.isEmpty() && !KeywordOutcomes.isIgnored(line)) {
                 out.differs(line, "the present value or the default of " + String.join(", ", variables) + " was used");
             }
@@ -100,6 +108,12 @@ final class HaproxyParser {
                 default -> {}
             }
         }
+    }
+
+    private static boolean couldGuard(Directive line) {
+        return !KeywordOutcomes.isIgnored(line)
+                && !SECTIONS.contains(line.name())
+                && !line.name().matches("\\..*|log.*|option \\w+log|stats socket|errorfile|compression .*");
     }
 
     private void endSection() {

@@ -33,14 +33,14 @@ record HeaderChanges(Map<String, Change> byName) {
     }
 
     /** For a header that Millrace sends itself: other values replace its own, and these need no change. */
-    HeaderChanges withoutDefault(String name, String... defaults) {
+    HeaderChanges withoutDefault(String name, List<String> defaults) {
         List<String> values = of(name).values();
         if (values.isEmpty()) {
             return this;
         }
         Map<String, Change> changed = new LinkedHashMap<>(byName);
         changed.put(Words.lower(name), new Change(name, true, values));
-        if (List.of(defaults).containsAll(values)) {
+        if (defaults.containsAll(values)) {
             changed.remove(Words.lower(name));
         }
         return new HeaderChanges(changed);

@@ -103,6 +103,12 @@ final class HeaderRules {
         try {
             EditableHeaders.nameOrPrefix(false).parse().value(name);
         } catch (Refused hopByHop) {
+            if (removes
+                    && !rule.isOnResponse()
+                    && name.matches("(?i)upgrade|connection")
+                    && (template == null || !template.matches("(?i).*(upgrade|websocket|header.connection).*"))) {
+                throw new Untranslatable("it prevents WebSockets; to keep that, deny requests with an Upgrade header");
+            }
             out.differs(rule.line(), "left out, because Millrace writes the framing and hop-by-hop headers itself");
             return;
         }

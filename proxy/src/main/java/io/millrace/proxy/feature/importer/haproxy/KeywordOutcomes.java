@@ -5,7 +5,9 @@ import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The outcomes that follow from a keyword alone. The classes that translate a keyword may add a worse one. */
 @NullMarked
@@ -25,7 +27,9 @@ final class KeywordOutcomes {
             filter cache, unique-id-header, http-send-name-header, crt-base, ca-base, setenv, presetenv, unsetenv,
             resetenv, ssl-server-verify, ssl-default-bind-options, unix-bind, hard-stop-after, default-path,
             option http-restrict-req-hdr-names, stats enable, stats uri, stats auth, stats admin,
-            stats http-request""");
+            stats http-request, stats scope, http-reuse, option http-server-close, option http-tunnel, timeout client-hs,
+            tune.bufsize, tune.http.maxhdr, tune.h2.max-concurrent-streams, tune.h2.fe.max-concurrent-streams,
+            tune.h2.fe.max-total-streams, tune.ssl.lifetime""");
 
     private static final Set<String> TUNING = names("""
             daemon, master-worker, chroot, user, group, uid, gid, pidfile, nbproc, nbthread, thread-groups,
@@ -40,13 +44,13 @@ final class KeywordOutcomes {
             ssl-provider, ssl-provider-path, ssl-propquery, ssl-dh-param-file, ssl-load-extra-files, stats-file,
             ssl-load-extra-del-ext, ssl-skip-self-issued-ca, lua-prepend-path, h2-workaround-bogus-websocket-clients,
             warn-blocked-traffic-after, dns-accept-family, stats timeout, stats maxconn, stats bind-process,
-            stats refresh, stats realm, stats scope, stats hide-version, stats show-desc, stats show-legends,
-            stats show-node, stats show-modules, bind-process, backlog, fullconn, id, guid, declare, http-reuse,
-            max-keep-alive-queue, dynamic-cookie-key, timeout client-fin, timeout server-fin, timeout tarpit,
-            timeout client-hs, tcp-request inspect-delay, tcp-response inspect-delay, tcp-response content accept,
+            stats refresh, stats realm, stats hide-version, stats show-desc, stats show-legends,
+            stats show-node, stats show-modules, bind-process, backlog, fullconn, id, guid, declare,
+            max-keep-alive-queue, dynamic-cookie-key, timeout tarpit,
+            tcp-request inspect-delay, tcp-response inspect-delay, tcp-response content accept,
             option dontlognull, option log-health-checks, option log-separate-errors, option logasap, option contstats,
-            option socket-stats, option http-server-close, option http-pretend-keepalive, option http-no-delay,
-            option http-ignore-probes, option http-use-htx, option http-tunnel, option prefer-last-server,
+            option socket-stats, option http-pretend-keepalive, option http-no-delay,
+            option http-ignore-probes, option http-use-htx, option prefer-last-server,
             option nolinger, option splice-auto, option splice-request, option splice-response, option tcp-smart-accept,
             option tcp-smart-connect, option independent-streams, option idle-close-on-response, filter trace,
             option disable-h2-upgrade, option h1-case-adjust-bogus-client, option h1-case-adjust-bogus-server,
@@ -57,6 +61,18 @@ final class KeywordOutcomes {
             max-threads-per-group, cpu-affinity, shm-stats-file, shm-stats-file-max-objects, stats calculate-max-counters,
             anonkey, prealloc-fd, http-err-codes, http-fail-codes, max-session-srv-conns,
             hash-preserve-affinity, option http-use-proxy-header, trace""");
+
+    /** Settings of the process, and of parts that are left out as a whole. */
+    private static final Pattern TUNING_FAMILIES = Pattern.compile("""
+            (profiling|httpclient|ocsp-update|acme)\\..* | harden\\.reject-privileged-ports\\.quic
+            | tune\\.(buffers|comp|epoll|fd|idle-pool|listener|lua|memory|pattern|peers|quic|rcvbuf|ring|sched|sndbuf
+                |vars|zlib)\\..*
+            | tune\\.(chksize|idletimer|maxaccept|maxpollevents|maxrewrite|pipesize|pool-(high|low)-fd-ratio|recv_enough
+                |runqueue-depth|stick-counters|max-checks-per-thread|disable-fast-forward|.*zero-copy.*
+                |http\\.(cookielen|logurilen))
+            | tune\\.h2\\.([fb]e\\.)?(header-table-size|initial-window-size|max-frame-size|rxbuf)
+            | tune\\.ssl\\.(cachesize|capture-.*|default-dh-param|force-private-cache|(hard-)?maxrecord|keylog
+                |ssl-ctx-cache-size|ocsp-update\\..*)""", Pattern.COMMENTS);
 
     /** Each line has keywords, and what differs without them. */
     private static final Map<String, String> DROPPED = table("""
@@ -71,7 +87,8 @@ final class KeywordOutcomes {
             ssl-default-server-sigalgs, ssl-default-bind-client-sigalgs, ssl-default-server-client-sigalgs, \
             ssl-default-server-options, ssl-security-level : TLS is 1.2 or 1.3, with forward secrecy and AEAD ciphers
             issuers-chain-path : each certificate file must hold its chain
-            option httpclose, option forceclose : connections are kept alive
+            option httpclose, option forceclose : client connections are kept alive
+            timeout client-fin, timeout server-fin : a half-closed connection has the usual idle timeout
             option http-buffer-request : request bodies are streamed; limits.min-body-rate ends slow ones
             option accept-invalid-http-request, option accept-invalid-http-response, \
             option accept-unsafe-violations-in-http-request, option accept-unsafe-violations-in-http-response \
@@ -90,14 +107,13 @@ final class KeywordOutcomes {
             monitor fail : the monitor URI always returns 200; the admin API has /ready?pool=NAME
             http-check send-state : checks do not send the server's state
             email-alert : no mail is sent; see alarms
-            maxconnrate, maxsessrate, maxsslrate, maxsslconn, rate-limit : this limit on new connections is left out
             lua-load, lua-load-per-thread : the script is not loaded; rules that use it are refused""");
 
     private KeywordOutcomes() {}
 
     static boolean isIgnored(Directive line) {
         return TUNING.contains(line.name().replaceFirst("^no option", "option"))
-                || line.name().matches("(tune|profiling|httpclient|harden|ocsp-update|acme)\\..*");
+                || TUNING_FAMILIES.matcher(line.name()).matches();
     }
 
     static boolean isDropped(Directive line) {
@@ -108,18 +124,42 @@ final class KeywordOutcomes {
     static void assign(Directive line, Translation out) {
         String name = line.name();
         String difference = DROPPED.get(name);
-        if (difference != null) {
+        String guard = lostGuard(line);
+        if (guard != null) {
+            out.refusedGuard(line, guard);
+        } else if (difference != null) {
             out.differs(line, difference);
         } else if (isIgnored(line)) {
             out.ignored(line);
         } else if (TRANSLATED.contains(name)
-                || name.matches("(no option|http-(request|response|after-response|check)|tcp-(request|check)) .*")) {
+                || name.matches("(no option|http-(request|response|after-response|check)|tcp-check) .*")
+                || name.matches("tcp-request (connection|session|content) .*")) {
             out.translated(line);
         } else if (name.matches("(option )?external-check.*")) {
             out.refused(line, "write a health-check of type command; its program gets other arguments");
-        } else if (name.equals("filter spoe")) {
-            out.refusedGuard(line, "Millrace runs no agents; auth.forward can ask an HTTP service about each request");
         }
+    }
+
+    /** What to do about a line that denies or limits and has no equivalent; null for other lines. */
+    private static @Nullable String lostGuard(Directive line) {
+        String value = line.arg(0);
+        return switch (line.name()) {
+            case "filter spoe" -> "Millrace runs no agents; auth.forward can ask an HTTP service about each request";
+            case "maxconnrate", "maxsessrate", "maxsslrate", "rate-limit" ->
+                "Millrace limits the rate of requests, not of connections; write a rate-limit with by: route";
+            case "maxsslconn" -> "write max-connections on each TLS listener";
+            case "option http-restrict-req-hdr-names" ->
+                value.equals("preserve")
+                        ? null
+                        : "underscore-names covers _ but no other punctuation; check how the backends read such names";
+            case "default-path" ->
+                value.matches("current|config")
+                        ? null
+                        : "lists and certificates are looked up beside this file; write absolute paths and import again";
+            case "mode" -> value.matches("http|tcp") ? null : "only the modes http and tcp have an equivalent";
+            case "http-reuse" -> value.matches("never|safe|aggressive|always") ? null : "unknown value; correct it";
+            default -> null;
+        };
     }
 
     private static Set<String> names(String list) {

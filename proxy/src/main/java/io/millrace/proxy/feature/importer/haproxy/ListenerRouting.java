@@ -12,9 +12,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ListenerRouting {
 
-    /** Policies that every route must have to move to the listener. */
-    private static final List<String> FOR_ALL = List.of("auth", "rate-limit", "response-headers");
-
     /** Policies that local responses do without. */
     private static final List<String> FOR_POOLS = List.of("request-headers", "compression", "cache");
 
@@ -29,6 +26,16 @@ final class ListenerRouting {
         this.bind = bind;
         this.pools = pools;
         this.header = bind.frontend().header();
+    }
+
+    /** Whether a listener or route does more than redirect or refuse, so that a limit has something to protect. */
+    static boolean serves(Mapping keys) {
+        if (keys.has("auth")) {
+            return true;
+        }
+        return keys.get("routes") instanceof List<?> routes
+                ? routes.stream().anyMatch(route -> serves((Mapping) route))
+                : !keys.has("redirect") && !new DraftRoute(List.of(), keys).refuses();
     }
 
     Mapping write() {
@@ -131,7 +138,13 @@ final class ListenerRouting {
                         || Stream.of("redirect", "auth", "rate-limit").anyMatch(route.body()::has))) {
             model.out().differs(header, "errors and temporary redirects lack HAProxy's Cache-Control: no-cache");
         }
-        FOR_ALL.forEach(key -> moveToListener(key, routes));
+        NamedCache.write(routes);
+        SharedTables.moveToListener(routes, keys);
+        // The listener's auth would run before a route's limit, which would then not count wrong passwords.
+        if (routes.stream().noneMatch(route -> route.body().get("rate-limit") instanceof SharedTables.Limit)) {
+            moveToListener("auth", routes);
+        }
+        moveToListener("response-headers", routes);
         FOR_POOLS.forEach(key -> moveToListener(
                 key, routes.stream().filter(route -> route.body().has("pool")).toList()));
         writeRoutes(routes);

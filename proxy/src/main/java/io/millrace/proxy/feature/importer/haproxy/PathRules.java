@@ -25,7 +25,7 @@ final class PathRules {
         String first = rule.arg(0);
         if (rule.action().startsWith("set-")) {
             if (rule.action().equals("set-uri")) {
-                out.differs(rule.line(), "only the path is changed; the query is kept");
+                throw keepsQuery();
             }
             return set(first);
         }
@@ -44,9 +44,21 @@ final class PathRules {
             return null;
         }
         if (!rule.action().equals("replace-path")) {
+            // The query passes unchanged only in a final group that the replacement ends with.
+            int groups = com.google.re2j.Pattern.compile(Criterion.checkedRegex(first))
+                    .groupCount();
+            if (!first.matches(".*\\.[*+]\\)\\??\\$?")
+                    || first.matches(".*(\\\\\\?|\\[\\?|[=&]).*")
+                    || !replacement.endsWith("\\" + groups)) {
+                throw keepsQuery();
+            }
             out.differs(rule.line(), "only the path is compared and changed; the query is kept");
         }
         return PathRewrite.replacing(first, replacement, known);
+    }
+
+    private static Untranslatable keepsQuery() {
+        return new Untranslatable("it can test or remove the query, which rewrite keeps; use set-path or replace-path");
     }
 
     private static PathRewrite set(String format) {

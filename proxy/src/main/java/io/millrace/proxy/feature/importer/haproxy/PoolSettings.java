@@ -60,10 +60,25 @@ final class PoolSettings {
             link(first);
         });
         model.guard(first.line(), this::limits);
+        if (http) {
+            ConnectionReuse.write(backend, servers, clients, pool, out);
+        }
         new HealthCheckTranslator(model, pools, backend, servers, pool).write();
         model.guard(first.line(), this::failover);
         endpoints(port, single);
-        model.setting(backend, "http-send-name-header", line -> out.differs(line, "the server's name is not sent"));
+        model.setting(backend, "http-send-name-header", line -> {
+            if (line.arg(0).equalsIgnoreCase("Host")) {
+                throw new Untranslatable("backends would get the client's Host; set it with rewrite.host");
+            }
+            out.differs(line, "the server's name is not sent");
+        });
+        Directive buffering = backend.last("option http-buffer-request");
+        if (http
+                && buffering != null
+                && clients.stream().anyMatch(client -> !client.frontend().has(buffering.name()))) {
+            out.refusedGuard(
+                    buffering, "only a listener can limit slow bodies; move it to the frontend and import again");
+        }
     }
 
     private void timeouts(Set<BindContext> clients, boolean http) {
@@ -125,11 +140,11 @@ final class PoolSettings {
     private void link(ServerLine server) {
         Directive source = backend.last("source");
         if (source != null && source.args().contains("interface")) {
-            out.refused(source, "name the interface in a link, and that link under via");
+            out.refusedGuard(source, "name the interface in a link, and that link under via");
         }
         if (pool.get("via") instanceof String address) {
             if (IpLiteral.parseOrNull(address) == null) {
-                out.refused(server.line(), "a source must be an IP address; write it in a link");
+                out.refusedGuard(server.line(), "a source must be an IP address; write it in a link");
                 pool.put("via", null);
                 return;
             }
@@ -143,6 +158,7 @@ final class PoolSettings {
     }
 
     private Mapping tls(ServerLine server, boolean http) {
+        TlsOptions.check(server.options(), "server", server.line(), model);
         Mapping tls = trust(server, "ca", model);
         String sni = server.option("sni");
         String name = sni.matches("str\\([\\w.-]+\\)") ? sni.substring(4, sni.length() - 1) : null;
@@ -156,7 +172,7 @@ final class PoolSettings {
                         certificate == null
                                 ? null
                                 : LineOptions.file(certificate, model.global().value("crt-base")))
-                .put("profile", server.option("ssl-min-ver").equals("TLSv1.3") ? "modern" : null)
+                .put("profile", TlsOptions.isModern(server.options()) ? "modern" : null)
                 .put(
                         "alpn",
                         http || !server.has("alpn")
@@ -183,10 +199,14 @@ final class PoolSettings {
         int most = 0;
         for (ServerLine server : servers) {
             most = Math.max(most, server.has("maxconn") ? Words.number(server.option("maxconn")) : 0);
-            if (server.has("minconn")
-                    || server.has("maxqueue")
-                    || !server.option("maxconn").equals(servers.get(0).option("maxconn"))) {
-                out.differs(server.line(), pool, "all endpoints have the highest maxconn, and share one queue");
+        }
+        for (ServerLine server : servers) {
+            int own = server.has("maxconn") ? Words.number(server.option("maxconn")) : 0;
+            if (server.has("minconn") || (own > 0 && own < most)) {
+                out.refusedGuard(
+                        server.line(), "all endpoints of a pool have one fixed limit; choose limits.per-endpoint");
+            } else if (server.has("maxqueue") || own != most) {
+                out.differs(server.line(), pool, "all endpoints have the same maxconn, and share one queue");
             }
         }
         if (most > 0) {

@@ -66,7 +66,8 @@ final class PoolTranslator {
         return servers.computeIfAbsent(backend, key -> {
             List<ServerLine> lines = new ArrayList<>();
             backend.matching("server|server-template")
-                    .forEach(line -> model.guard(line, () -> lines.add(ServerLine.read(line, backend))));
+                    .forEach(line ->
+                            model.guard(line, () -> lines.add(ServerLine.read(line, backend, model.global()))));
             return lines;
         });
     }
@@ -74,12 +75,28 @@ final class PoolTranslator {
     void finish() {
         for (ProxySection backend : model.backends().values()) {
             if (!entered.contains(backend) && !backend.has("bind") && backend.hasServers()) {
-                if (backend.header().name().equals("backend")) {
+                if (model.frontends().isEmpty() && backend.hasDenials()) {
+                    model.out()
+                            .refusedGuard(
+                                    backend.header(),
+                                    "its rules need a listener; import its frontend together with it");
+                } else if (backend.header().name().equals("backend")) {
                     model.out().differs(backend.header(), "no route leads here, so any rules of it are left out");
                 }
                 if (drafts.keySet().stream().noneMatch(key -> key.backend().equals(backend))
                         && servers(backend).stream().noneMatch(ServerLine::followsPort)) {
                     draft(backend, null, 0);
+                }
+            }
+        }
+        Set<ServerLine> limited = new HashSet<>();
+        for (Draft draft : drafts.values()) {
+            for (ServerLine server : draft.servers()) {
+                if (!server.option("maxconn").matches("0?") && !limited.add(server)) {
+                    model.out()
+                            .refusedGuard(
+                                    server.line(),
+                                    "it is in several pools, which would each count alone; divide limits.per-endpoint");
                 }
             }
         }

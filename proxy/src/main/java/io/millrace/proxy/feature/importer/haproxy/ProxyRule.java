@@ -52,10 +52,6 @@ record ProxyRule(
     }
 
     boolean denies() {
-        return denies(action);
-    }
-
-    static boolean denies(String action) {
         return action.matches("deny|tarpit|reject|silent-drop|auth|return");
     }
 

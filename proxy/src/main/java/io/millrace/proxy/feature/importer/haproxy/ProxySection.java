@@ -100,6 +100,11 @@ final class ProxySection {
                 .anyMatch(Pattern.compile(word).asMatchPredicate());
     }
 
+    boolean hasDenials() {
+        return !matching("block|.* (deny|tarpit|reject|silent-drop|auth|return)")
+                .isEmpty();
+    }
+
     boolean hasServers() {
         return has("server") || has("server-template");
     }

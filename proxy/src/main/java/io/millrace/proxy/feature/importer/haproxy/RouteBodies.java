@@ -2,7 +2,9 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +59,37 @@ final class RouteBodies {
         if (bind.frontend().has("unique-id-header")) {
             headers = headers.add(bind.frontend().value("unique-id-header"), "%{request_id}");
         }
-        return headers.withoutDefault("X-Forwarded-For", "%{client}", "%{real_client}")
-                .withoutDefault("X-Forwarded-Proto", bind.scheme())
-                .withoutDefault("X-Forwarded-Host", FormatText.HOST_HEADER)
-                .withoutDefault("Host", FormatText.HOST_HEADER)
-                .withoutDefault("X-Request-Id", "%{request_id}");
+        for (String name : unsentHeaders(backend, bind.frontend())) {
+            headers = headers.remove(name);
+        }
+        Map<String, List<String>> defaults = Map.of(
+                "X-Forwarded-For", List.of("%{client}", "%{real_client}"),
+                "X-Forwarded-Proto", List.of(bind.scheme()),
+                "X-Forwarded-Host", List.of(FormatText.HOST_HEADER),
+                "X-Request-Id", List.of("%{request_id}"));
+        for (Map.Entry<String, List<String>> own : defaults.entrySet()) {
+            // Millrace keeps the values of a trusted proxy, so a rule that replaces them must stay.
+            if (!model.trustsProxies(bind.frontend())
+                    || !headers.of(own.getKey()).removes()) {
+                headers = headers.withoutDefault(own.getKey(), own.getValue());
+            }
+        }
+        return headers.withoutDefault("Host", List.of(FormatText.HOST_HEADER));
+    }
+
+    /** Headers that only HAProxy writes. A backend that trusts them must not get a client's. */
+    private static List<String> unsentHeaders(ProxySection backend, ProxySection frontend) {
+        List<String> names = new ArrayList<>();
+        for (Directive line : Condition.union(frontend.all("option originalto"), backend.all("option originalto"))) {
+            names.add(Objects.requireNonNullElse(Words.after(line.args(), "header"), "X-Original-To"));
+        }
+        if (backend.has("option forwarded")) {
+            names.add("Forwarded");
+        }
+        names.add(backend.value("http-send-name-header"));
+        return names.stream()
+                .filter(name -> name.matches("(?i)(?!host$)[\\w.-]{1,64}"))
+                .toList();
     }
 
     private static @Nullable Mapping compression(ProxySection section) {

@@ -4,7 +4,6 @@ import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +16,8 @@ final class RuleActions {
     record Next(List<ProxyRule> rules, RuleState state) {}
 
     /** Actions that change nothing for clients. */
-    private static final String TUNING = "capture|set-log-level|set-nice|set-tos|set-mark|set-priority-.*|do-log"
-            + "|set-[fb]c-(tos|mark)|cache-store|disable-l7-retry|wait-for-(handshake|body)|strict-mode|sc-(inc|set|add)-.*";
+    private static final String TUNING = "capture|set-log-level|set-nice|set-tos|set-priority-.*|do-log"
+            + "|set-[fb]c-tos|disable-l7-retry|wait-for-handshake|strict-mode|sc-(inc|set|add)-.*";
 
     private final HaproxyModel model;
     private final BindContext bind;
@@ -55,19 +54,17 @@ final class RuleActions {
                     state);
         } else if (action.matches("(un)?set-var(-fmt)?")) {
             setVariable(rule, state, action.equals("set-var") ? before : null);
+        } else if (action.equals("cache-store")) {
+            NamedCache.store(rule, state);
         } else if (rule.isOnResponse()) {
             throw Untranslatable.keyword("action", action);
         } else if (action.matches(PathRules.ACTIONS)) {
             rewrite(PathRules.read(rule, known, model.out()), state);
         } else if (action.startsWith("track-sc")) {
-            ProxySection table =
-                    model.table(rule.section(), Objects.requireNonNullElse(Words.after(rule.args(), "table"), ""));
             state.trackers.putIfAbsent(
-                    action.substring("track-sc".length()),
-                    new RuleState.Tracker(SampleExpression.parse(rule.arg(0)), table));
+                    action.substring("track-sc".length()), AccessPolicies.tracker(rule, state, model));
         } else if (action.equals("cache-use")) {
-            model.out().differs(rule.line(), "responses are cached as their own headers allow; see cache.default-ttl");
-            state.policies.put("cache", "on");
+            NamedCache.use(rule, state, model.out());
         } else if (action.equals("set-timeout") && rule.arg(0).matches("server|tunnel")) {
             Duration time = Words.between(Duration.ofMillis(1), Words.time(rule.arg(1)), Words.DAY);
             Mapping timeouts = new Mapping().putAll(state.policies.child("timeouts"));
@@ -174,7 +171,7 @@ final class RuleActions {
         }
         if (!bind.http()
                 && model.isHttp(backend)
-                && !backend.matching("http-.*|redirect|block|stats .*").stream()
+                && !backend.matching("http-.*|r(eq|sp).*|redirect|block|stats .*|option forwardfor").stream()
                         .allMatch(line -> line.name().matches("http-(check|reuse).*"))) {
             throw new Untranslatable("a TCP listener cannot apply this backend's HTTP rules; give it an HTTP listener");
         }

@@ -3,8 +3,10 @@ package io.millrace.proxy.feature.importer.haproxy;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +17,8 @@ final class RuleState {
     /** A variable holds a sample of the request as it was then. The sample is null if it is not known. */
     record Variable(@Nullable SampleExpression sample, RuleState then) {}
 
-    /** The key and the stick table of a track-sc rule. */
-    record Tracker(SampleExpression key, ProxySection table) {}
+    /** The key and the stick table of a track-sc rule. The table is null if a rate-limit cannot count that way. */
+    record Tracker(SampleExpression key, @Nullable ProxySection table) {}
 
     /** The edits of responses with these statuses; of all, if there are none. */
     record ResponseEdits(List<String> statuses, HeaderChanges changes) {}
@@ -25,6 +27,7 @@ final class RuleState {
     final Map<String, Tracker> trackers = new HashMap<>();
     final Map<Criterion, Boolean> assumed = new HashMap<>();
     final List<ResponseEdits> responseEdits = new ArrayList<>();
+    final Set<String> usedCaches = new HashSet<>();
     final Mapping policies = new Mapping();
     HeaderChanges headers = HeaderChanges.NONE;
 
@@ -44,6 +47,7 @@ final class RuleState {
         copy.trackers.putAll(trackers);
         copy.assumed.putAll(assumed);
         copy.responseEdits.addAll(responseEdits);
+        copy.usedCaches.addAll(usedCaches);
         copy.policies.putAll(policies);
         copy.headers = headers;
         copy.rewrite = rewrite;

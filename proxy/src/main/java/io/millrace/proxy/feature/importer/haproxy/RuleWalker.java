@@ -204,7 +204,9 @@ final class RuleWalker {
             RuleState state = branch.next.state().copy();
             RuleActions.setVariable(rule, state, null);
             branch.next = new RuleActions.Next(branch.next.rules(), state);
-        } else if (rule.isOnResponse() && rule.action().matches(HeaderRules.ACTIONS)) {
+        } else if (rule.isOnResponse()
+                && rule.action().equals("replace-header")
+                && rule.arg(0).matches("(?i)(content-)?location|refresh")) {
             model.out().refused(rule.line(), reason.whatToDo());
         } else {
             model.out().refusedGuard(rule.line(), reason.whatToDo());

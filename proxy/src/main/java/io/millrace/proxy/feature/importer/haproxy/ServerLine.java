@@ -17,12 +17,14 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
             "addr|port|inter|fastinter|downinter|rise|fall|weight|cookie|id|guid|m(ax|in)conn"
                     + "|maxqueue|slowstart|track|observe|error-limit|on-(error|marked-down|marked-up)|init-(addr|state)"
                     + "|resolvers|resolve-(net|opts|prefer)|source|usesrc|verify|verifyhost|sni|check-(sni|alpn|proto)|alpn|npn"
-                    + "|proto|ws|ca-file|crt|ciphers|ciphersuites|curves|ssl-m(in|ax)-ver|proxy-v2-options|pool-[a-z-]+"
+                    + "|proto|ws|ca-file|crt|ciphers|ciphersuites|curves|ssl-m(in|ax)-ver|proxy-v2-options"
+                    + "|pool-(conn-name|low-conn|max-conn|purge-delay)"
                     + "|idle-ping|check-pool-conn-name|(client-)?sigalgs|max-reuse|tcp-ut|agent-(addr|inter|port|send)|hash-key";
 
-    static ServerLine read(Directive line, ProxySection backend) {
+    static ServerLine read(Directive line, ProxySection backend, ProxySection global) {
         int at = line.name().equals("server") ? 1 : 2;
         List<String> words = new ArrayList<>();
+        global.all("ssl-default-server-options").forEach(defaults -> words.addAll(defaults.args()));
         for (Directive defaults : backend.all("default-server")) {
             if (backend.lines().indexOf(defaults) < backend.lines().indexOf(line)) {
                 words.addAll(defaults.args());

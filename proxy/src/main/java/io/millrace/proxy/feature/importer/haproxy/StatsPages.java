@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class StatsPages {
 
     private static final String GUARDS =
-            "stats (auth|http-request)|block|(http-request|tcp-request \\w+) (auth|deny|tarpit|reject|silent-drop)";
+            "stats (auth|scope|http-request)|block|(http-request|tcp-request \\w+) (auth|deny|tarpit|reject|silent-drop)";
 
     private StatsPages() {}
 

@@ -83,6 +83,11 @@ final class KeepalivedBlock {
         matching(names).forEach(directive -> out.refused(directive, whatToDo));
     }
 
+    /** For directives that deny or limit, or that could, as a script or a route can. */
+    void refuseGuard(String names, String whatToDo) {
+        matching(names).forEach(directive -> out.refusedGuard(directive, whatToDo));
+    }
+
     private List<Directive> matching(String names) {
         Predicate<String> wanted = Pattern.compile(names).asMatchPredicate();
         return block.children().stream()

@@ -80,12 +80,13 @@ final class VirtualServer {
         if (quorum > 1) {
             block.differ("quorum", pool, "min-available counts endpoints, not their weights");
         }
+        limits(pool, protocol);
         endpoints(pool, failover, isNat, port);
         block.ignore(
                 "omega|ha_suspend|ip_family|nat_mask|net_mask|warmup|sorry_server_inhibit|sorry_server_lvs_method");
         block.differ("alpha|hysteresis|inhibit_on_failure", pool, "Millrace's own health rules apply");
         block.differ("smtp_alert", pool, VrrpInstances.NO_MAIL);
-        block.refuse("quorum_up|quorum_down", "Millrace runs no scripts; use an alarm's webhook");
+        block.refuseGuard("quorum_up|quorum_down", "Millrace runs no scripts; use an alarm's webhook");
     }
 
     private void balance(Mapping pool) {
@@ -113,6 +114,25 @@ final class VirtualServer {
         block.differ("persistence_granularity", pool, "each client address has its own sticky session");
     }
 
+    /** LVS has no queue for connections above the threshold. */
+    private void limits(Mapping pool, String protocol) {
+        List<KeepalivedBlock> reals = server.children("real_server").stream()
+                .map(real -> new KeepalivedBlock(real, out))
+                .toList();
+        List<String> limits = reals.stream()
+                .map(real -> real.word("0", "uthreshold"))
+                .distinct()
+                .toList();
+        if (limits.size() == 1 && limits.get(0).matches("[1-9][0-9]{0,5}") && protocol.equals("tcp")) {
+            pool.child("limits")
+                    .put("per-endpoint", Integer.valueOf(limits.get(0)))
+                    .put("queue", 0);
+        } else if (!limits.equals(List.of("0"))) {
+            reals.forEach(real -> real.refuseGuard(
+                    "uthreshold", "a TCP pool has one limits.per-endpoint, and a UDP pool none; choose it"));
+        }
+    }
+
     private void endpoints(Mapping pool, Mapping failover, boolean isNat, String virtualPort) {
         // Of these schedulers, only a weight of 0 has an effect.
         boolean isWeighted = !block.word("wlc", "lb_algo", "lvs_sched").matches("rr|lc");
@@ -127,8 +147,7 @@ final class VirtualServer {
             settings.ignore("warmup|lthreshold");
             settings.differ("alpha|inhibit_on_failure", pool, "Millrace's own health rules apply");
             settings.differ("smtp_alert", pool, VrrpInstances.NO_MAIL);
-            settings.refuse("notify_.*", "Millrace runs no scripts; use an alarm's webhook");
-            settings.refuse("uthreshold", "write limits.per-endpoint on the pool");
+            settings.refuseGuard("notify_.*", "Millrace runs no scripts; use an alarm's webhook");
         }
         Directive sorry = block.last("sorry_server");
         if (sorry == null) {

@@ -19,12 +19,17 @@ final class VrrpInstances {
     static final String COPY_BY_HAND = "Millrace has no such key; add it to the output of `millrace ha keepalived`";
     static final String USES_READY = "replaced by Millrace's /ready, which gives the addresses up when it fails";
     static final String NO_MAIL = "no mail is sent; use Millrace's alarms";
+    private static final String ALL_PORTS =
+            "the node would accept all packets for its virtual addresses; close the other ports in a firewall";
 
     private final Translation out;
+    private final @Nullable Directive globalStrict;
     private final Set<String> addresses = new LinkedHashSet<>();
     private @Nullable Mapping first;
 
-    VrrpInstances(Translation out) {
+    /** {@code globalStrict} is the file's vrrp_strict, if it has one. */
+    VrrpInstances(Translation out, @Nullable Directive globalStrict) {
+        this.globalStrict = globalStrict;
         this.out = out;
     }
 
@@ -75,18 +80,29 @@ final class VrrpInstances {
         Directive peers = block.last("unicast_peer");
         for (Directive peer : peers == null ? List.<Directive>of() : peers.children()) {
             out.translated(peer);
+            if (peer.args().stream().anyMatch(word -> word.endsWith("_ttl"))) {
+                out.refusedGuard(peer, "its TTL is not checked; add that to the output of `millrace ha keepalived`");
+            }
             vrrp.append("peers", peer.arg(0));
         }
-        block.ignore("garp_.*|gna_.*|debug|version|native_ipv6|lower_prio_no_advert|higher_prio_send_advert|accept"
-                + "|skip_check_adv_addr|strict_mode|promote_secondaries|kernel_rx_buf_size|linkbeat_use_polling");
-        block.differ("authentication", vrrp, "dropped, because VRRP version 3 has none; filter IP protocol 112");
+        block.ignore("garp_.*|gna_.*|debug|version|native_ipv6|lower_prio_no_advert|higher_prio_send_advert"
+                + "|skip_check_adv_addr|promote_secondaries|kernel_rx_buf_size|linkbeat_use_polling");
+        block.refuseGuard("authentication", "VRRP version 3 has none; let only the peers send IP protocol 112");
+        block.refuseGuard("no_accept", ALL_PORTS);
+        Directive ownStrict = block.last("strict_mode");
+        Directive strict = ownStrict == null ? globalStrict : ownStrict;
+        // Strict mode implies no_accept.
+        if (block.last("accept") == null && strict != null && !strict.arg(0).matches("off|false|no")) {
+            out.refusedGuard(strict, ALL_PORTS);
+        }
         block.differ("track_(script|process|file|bfd)", vrrp, USES_READY);
         block.differ("track_interface|dont_track_primary", vrrp, "only the VRRP interface and /ready are tracked");
         block.differ("(unicast|mcast)_src_ip", vrrp, "advertisements come from the interface's primary address");
         block.differ("preempt_delay", vrrp, "a node preempts as soon as it is ready");
         block.differ("lvs_sync_daemon.*", vrrp, "connections are not replicated; `cluster` shares sticky sessions");
         block.differ("smtp_alert", vrrp, NO_MAIL);
-        block.refuse("notify.*|virtual_routes|virtual_rules|use_vmac|vmac_xmit_base|use_ipvlan", COPY_BY_HAND);
+        block.refuseGuard("notify.*|virtual_routes|virtual_rules|check_unicast_src", COPY_BY_HAND);
+        block.refuse("use_vmac|vmac_xmit_base|use_ipvlan", COPY_BY_HAND);
         return vrrp;
     }
 
@@ -107,8 +123,13 @@ final class VrrpInstances {
                     }
                     found.add(entry.arg(0));
                     out.translated(entry);
-                    if (entry.args().size() > (dev < 0 ? 1 : 3)) {
-                        out.differs(entry, "options such as label, brd and scope are dropped");
+                    int scope = entry.args().indexOf("scope");
+                    if (scope >= 0 && !entry.arg(scope + 1).equals("global")) {
+                        out.refusedGuard(
+                                entry,
+                                "the address would be global; add its scope to the output of `millrace ha keepalived`");
+                    } else if (entry.args().size() > (dev < 0 ? 1 : 3)) {
+                        out.differs(entry, "options such as label and brd are dropped");
                     }
                 }
             }

@@ -1,15 +1,21 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import static io.millrace.proxy.feature.importer.SampleRequest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.proxy.feature.importer.PeerComparison;
 import io.millrace.proxy.feature.importer.PeerComparison.Reported;
 import io.millrace.proxy.feature.importer.PeerProgram;
 import io.millrace.proxy.feature.importer.SampleRequest;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.OwnNetwork;
+import io.millrace.proxy.testing.TlsClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -216,6 +222,102 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    void aDenialSeesEveryHostAndRepeatedValue(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                FRONTEND + """
+                http-request deny deny_status 400 if { hdr(host) -i inner.test }
+                http-request deny if { hdr(x-key) bad } || { cook_sub(c) bad } || { path_reg ^/x.*b$ }
+                default_backend a
+                """ + BACKENDS,
+                List.of(
+                        get("http://shop.test/").withHost("inner.test"),
+                        get("http://inner.test:80/").withHost("inner.test"),
+                        get("http://shop.test/").withHost("shop.test"),
+                        get("/").withHost("shop.test,inner.test"),
+                        get("/").withHeader("X-Key: good").withHeader("x-key: bad"),
+                        get("/").withHeader("X-Key: BAD"),
+                        get("/").withHeader("Cookie: c=\"a;bad\""),
+                        get("/xa%0Ab")),
+                // Backends get the origin form.
+                new Reported("", difference -> difference.aspect().equals("target")));
+    }
+
+    @Test
+    void routesThatShareAStickTableCountTogether(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                FRONTEND + """
+                stick-table type ip size 1k expire 1h store http_req_rate(1h)
+                http-request track-sc0 src if { path /a /b }
+                http-request deny deny_status 429 if { sc_http_req_rate(0) gt 1 }
+                use_backend b if { path /b }
+                default_backend a
+                """ + BACKENDS,
+                List.of(get("/"), get("/a"), get("/b"), get("/"), get("/b").from("127.0.0.2")),
+                new Reported("get 429", difference -> difference.aspect().equals("response retry-after")));
+    }
+
+    @Test
+    void theCacheSharesOnlyWhatHaproxyShares(@TempDir Path directory) throws Exception {
+        List<SampleRequest> requests = Stream.of(
+                        get("/a").withHeader("Cookie: sid=ann"),
+                        get("/a").from("127.0.0.3"),
+                        get("/a").from("127.0.0.2"),
+                        get("/a"),
+                        get("/a"),
+                        get("/a").withHeader("Authorization: Basic YTpi"),
+                        get("/a").withHeader("Cookie: sid=ann"))
+                .map(request -> request.withHeader("Want-Header: Cache-Control: public, max-age=600"))
+                .toList();
+        String source = FRONTEND + """
+                filter cache staff
+                filter cache all
+                http-request cache-use staff if { src 127.0.0.2 }
+                http-request cache-use all unless { src 127.0.0.2 } || { cook(sid) -m found }
+                http-response cache-store staff if { src 127.0.0.2 }
+                http-response cache-store all unless { src 127.0.0.2 127.0.0.3 }
+                default_backend a
+                cache staff
+                total-max-size 4
+                cache all
+                total-max-size 4
+                """ + BACKENDS;
+        assertBoth(directory, source, "AAAA-AA", comparison -> {
+            StringBuilder served = new StringBuilder();
+            for (SampleRequest request : requests) {
+                served.append(comparison.observe(request).getOrDefault("backend", "-"));
+            }
+            return served.toString();
+        });
+    }
+
+    @Test
+    void withoutReuseABackendConnectionServesOneClient(@TempDir Path directory) throws Exception {
+        assertBoth(directory, FRONTEND + "default_backend c\n" + BACKENDS + "http-reuse never\n", 20, comparison -> {
+            int before = comparison.backend("C").connections().size();
+            for (int i = 0; i < 20; i++) {
+                comparison.observe(get("/"));
+            }
+            return comparison.backend("C").connections().size() - before;
+        });
+    }
+
+    @Test
+    void strictSniRefusesAClientWithoutAName(@TempDir Path directory) throws Exception {
+        Certificates.PemFiles pem = Certificates.write(directory, "made", Certificates.ecdsa("app.test"));
+        Files.writeString(directory.resolve("app.pem"), Files.readString(pem.chain()) + Files.readString(pem.key()));
+        String source = DEFAULTS + "listen web\nbind 127.0.0.1:8080 ssl crt @DIR@/app.pem strict-sni\nserver s @A@\n";
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), PeerComparison.PORT);
+        assertBoth(directory, source, true, comparison -> {
+            TlsClients.connect(address, "app.test").close();
+            return String.valueOf(catchThrowable(
+                            () -> TlsClients.connect(address, null).close()))
+                    .contains("unrecognized_name");
+        });
+    }
+
+    @Test
     void connectionRulesTakeTheFirstMatch(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -333,6 +435,22 @@ class HaproxyComparisonIT {
             }
             return serving.equals(Set.of(letters));
         });
+    }
+
+    private interface Observation {
+        Object of(PeerComparison comparison) throws Exception;
+    }
+
+    private static void assertBoth(Path directory, String source, Object expected, Observation observation)
+            throws Exception {
+        try (PeerComparison comparison = new PeerComparison(PeerProgram.HAPROXY, directory, source)) {
+            assertThat(comparison.withPeer(() -> observation.of(comparison)))
+                    .as("HAProxy")
+                    .isEqualTo(expected);
+            assertThat(comparison.withMillrace(() -> observation.of(comparison)))
+                    .as("Millrace")
+                    .isEqualTo(expected);
+        }
     }
 
     private static void compare(Path directory, String source, List<SampleRequest> requests, Reported... reported)

@@ -158,7 +158,7 @@ class HaproxyImportTest {
             source 10.0.0.9 ; via: from-10.0.0.9
             server-template s 5 app.test:80 check ; 'app.test:80'
             compression algo gzip|compression type text/ application/json ; types: [text/*, application/json]
-            http-request cache-use c|http-response cache-store c ; cache: on
+            http-request cache-use c|http-response cache-store c ; cache: {bypass: {headers: {Authorization: {present: true}}}}
             http-request set-timeout server 5m ; timeouts: {response-head: 5m, stream-idle: 5m}
             http-response replace-header Set-Cookie (.*) \\1\\x3b\\ Secure ; response-cookies: {secure: true}
             http-request set-src hdr(x-forwarded-for) if { src 10.0.0.0/8 } ; trusted-proxies: [10.0.0.0/8]
@@ -186,7 +186,7 @@ class HaproxyImportTest {
     @Test
     void aClientOfAUnixSocketHasNoAddress() throws Exception {
         assertThat(yaml(HTTP + "bind /run/web.sock\nhttp-request deny unless LOCALHOST\n"))
-                .contains("'unix:/run/web.sock', protocol: http, underscore-names: allow, respond: {status: 403}}");
+                .containsPattern("unix:/run/web.sock[^{]* respond: .status: 403");
     }
 
     @Test

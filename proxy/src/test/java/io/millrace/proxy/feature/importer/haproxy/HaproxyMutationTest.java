@@ -53,7 +53,7 @@ class HaproxyMutationTest {
             reqrep ^([^\\ ]*)\\ /b/(.*) \\1\\ /\\2
             default-server inter 1s rise 1 maxconn 5 slowstart 1s
             server a 10.0.0.1:80 check port 81 weight 2 cookie a
-            server b b.test:+1 check backup
+            server b b.test:81 check backup
             listen db
             mode tcp
             bind :5432
@@ -64,7 +64,7 @@ class HaproxyMutationTest {
             tcp-check send-binary 00ff
             tcp-check expect rstring a+
             source 10.0.0.9
-            server a 10.0.0.1 check check-ssl verify none check-sni a.test
+            server a 10.0.0.1:+1 check check-ssl verify none check-sni a.test
             """;
 
     private static final List<String> ODD_WORDS = List.of(

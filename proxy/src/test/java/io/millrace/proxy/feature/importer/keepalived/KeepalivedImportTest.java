@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class KeepalivedImportTest {
 
@@ -73,9 +75,9 @@ final class KeepalivedImportTest {
         ImportResult result = imported("vrrp_script up {\nscript \"check --token hunter2\"\nweight -2\n}\n"
                 + INSTANCE.formatted(
                         "web", 100, "authentication {\nauth_pass hunter2\n}\ntrack_script { up }", "192.0.2.10"));
-        Imports.valid(directory, result);
+        assertThat(result.yaml()).contains("unresolved-import");
         assertThat(Imports.report(result))
-                .contains("authentication: dropped", "track_script: replaced by", "has no listener");
+                .contains("authentication: VRRP version 3", "track_script: replaced by", "has no listener");
         assertThat(Imports.report(result) + result.yaml()).doesNotContain("hunter2");
     }
 
@@ -136,8 +138,9 @@ final class KeepalivedImportTest {
     void aPasswordWithBracesAndQuotesStaysOutOfTheReport() throws Exception {
         ImportResult result =
                 imported(INSTANCE.formatted("web", 100, "authentication { auth_pass a}h\"{x9z }", "192.0.2.10"));
-        Imports.valid(directory, result);
-        assertThat(result.yaml() + Imports.report(result)).doesNotContain("x9z");
+        assertThat(result.yaml() + Imports.report(result))
+                .contains("192.0.2.10")
+                .doesNotContain("x9z");
     }
 
     @Test
@@ -145,5 +148,44 @@ final class KeepalivedImportTest {
         ImportResult result = imported("virtual_server fwmark 1 {\nreal_server 10.0.0.1 80 {\n}\n}\n");
         assertThat(result.report().count(Outcome.REFUSED)).isEqualTo(2);
         assertThat(Imports.report(result)).contains("keepalived.conf:1 virtual_server: a listener needs");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            global_defs { vrrp_strict } ; debug ; vrrp_strict
+            global_defs { vrrp_check_unicast_src } ; debug ; vrrp_check_unicast_src
+            global_defs { new_filter } ; debug ; new_filter
+            vrrp_sync_group g { new_filter } ; debug ; new_filter
+            static_routes { blackhole 10.0.0.0/8 } ; debug ; static_routes
+            virtual_server 192.0.2.10 53 {|protocol UDP|real_server 10.0.0.1 53 { uthreshold 5 }|} ; debug ; uthreshold
+            '' ; strict_mode ; strict_mode
+            '' ; no_accept ; no_accept
+            '' ; @one no_accept ; not expanded
+            '' ; notify_master /bin/firewall ; notify_master
+            '' ; unicast_peer { 192.0.2.2 min_ttl 255 } ; TTL
+            '' ; virtual_ipaddress { 192.0.2.11 scope host } ; scope
+            """)
+    void aGuardWithoutAnEquivalentIsUnresolved(String top, String inInstance, String named) throws Exception {
+        ImportResult result =
+                imported(top.replace('|', '\n') + "\n" + INSTANCE.formatted("web", 100, inInstance, "192.0.2.10"));
+        assertThat(result.yaml()).containsPattern("(?s)unresolved-import:.*" + named + ".*\nadmin:");
+    }
+
+    @Test
+    void ordinarySettingsAndOneThresholdAreTranslated() throws Exception {
+        ImportResult result = imported(INSTANCE.formatted("web", 100, "accept", "192.0.2.10") + """
+                global_defs {
+                    router_id one
+                    vrrp_strict
+                    vrrp_garp_interval 0
+                }
+                vrrp_sync_group old { web }
+                vrrp_sync_group new { group { web } }
+                virtual_server 192.0.2.10 80 {
+                    real_server 10.0.0.1 80 { uthreshold 5 }
+                }
+                """);
+        Imports.valid(directory, result);
+        assertThat(result.yaml()).contains("limits: {per-endpoint: 5, queue: 0}");
     }
 }

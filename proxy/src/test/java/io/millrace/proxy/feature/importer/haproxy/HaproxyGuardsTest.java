@@ -1,0 +1,153 @@
+package io.millrace.proxy.feature.importer.haproxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.feature.importer.Imports;
+import io.millrace.proxy.feature.importer.core.ImportResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A directive that keeps users apart, denies or limits is translated, or makes {@code check} fail. */
+final class HaproxyGuardsTest {
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            http-reuse never ; idle-connections: {max: 0}
+            option http-server-close ; idle-connections: {max: 0}
+            server b 10.0.0.2:80 max-reuse 0 ; idle-connections: {max: 0}
+            server b 10.0.0.2:80 pool-max-conn 7 ; idle-connections: {max: 7}
+            @TLS strict-sni ; unknown-names: strict
+            @TLS|timeout client-hs 2s ; handshake-timeout: 2s
+            @TLS|global|tune.ssl.lifetime 60 ; tickets: off
+            @TLS|global|tune.h2.max-concurrent-streams 8 ; max-streams: 8
+            @TLS ciphers ECDH+AESGCM:!aNULL curves X25519|global|tune.ssl.default-dh-param 2048 ; protocol: https
+            @TLS|maxconn 50 ; limits: {connections: 50}
+            bind :81 maxconn 5|maxconn 50 ; max-connections: 5 when-full: wait
+            bind :::80 v6only ; bind: '[::]:80'
+            global|tune.bufsize 8k|tune.http.maxhdr 20 ; limits: {fields: 20 head: 8192 target: 8192}
+            option http-buffer-request|timeout http-request 4s ; request-body: 4s} limits: {min-body-rate: 4096}
+            backend b|server b b.test:443 ssl|global|ssl-default-server-options force-tlsv13 ; profile: modern
+            option originalto|option forwarded|http-send-name-header X-S ; remove: [X-Original-To Forwarded X-S]
+            http-request set-src hdr(x-forwarded-for) if { src 10.0.0.1 }|http-request set-header X-Forwarded-For %[src] ; X-Forwarded-For: '%{real_client}'
+            @TABLE|@TRACK src|@LIMIT|@TLS|redirect scheme https if !{ ssl_fc } ; rate: 5/1500ms
+            @TABLE|@TRACK src|@LIMIT { path /a }|http-request auth unless { http_auth(u) }|userlist u ; realm: web}} rate-limit:
+            """)
+    void translates(String lines, String expected) throws Exception {
+        assertThat(yaml(lines)).contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            @USE ; cache:
+            @USE|http-response cache-store other ; cache:
+            option http-server-close|option http-keep-alive ; idle-connections
+            option http-server-close|no option http-server-close ; idle-connections
+            stats enable|stats scope . ; admin:
+            .if defined(UNSET)|log stdout local0|.endif|acl a path /a ; access-log
+            """)
+    void leavesOut(String lines, String key) throws Exception {
+        assertThat(yaml(lines)).doesNotContain(key);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            @USE|@STORE unless { res.hdr(x-personal) -m found } ; cache-store
+            @USE|@STORE if { status 200 } ; cache-store
+            @USE|http-response set-header Cache-Control private|@STORE ; earlier edits
+            @USE|http-response add-header Vary X-User|@STORE ; earlier edits
+            @USE unless { url_sub token }|@STORE ; without the query
+            @USE unless { urlp(sid) -m found }|@STORE ; are decoded
+            http-request set-header Host %[hdr(x-tenant)]|@USE|@STORE ; edit of Host
+            cache c|new-setting on ; new-setting
+            backend b|http-reuse never|server b 10.0.0.2:80 proto h2 ; share HTTP/2
+            bind :::81 v6only ; IPv4 clients
+            @TABLE|@TRACK src|@LIMIT|@TLS ; share a stick table
+            @TABLE|@TRACK src|@LIMIT { path /a }|http-request deny if { sc0_http_req_rate gt 9 } { path /b } ; share a stick table
+            @TABLE peers all|@TRACK src|@LIMIT ; scope: cluster
+            @TABLE|@TRACK src table all/t|@LIMIT ; no plain limit
+            @TABLE|@TRACK src|http-request deny if { sc_http_req_rate(0,other) gt 5 } ; no plain limit
+            @TABLE|@TRACK hdr_ip(x-forwarded-for,-1)|@LIMIT ; no plain limit
+            @TABLE|http-request set-header X-K %[src]|@TRACK hdr(x-k)|@LIMIT ; no plain limit
+            @TABLE|@TRACK src if { url_sub login }|@LIMIT ; without the query
+            rate-limit sessions 10 ; not of connections
+            global|maxsslconn 10 ; maxsslconn
+            global|harden.reject-privileged-ports.tcp on ; harden
+            global|tune.h2.fe.glitches-threshold 5 ; glitches
+            maxconn many ; maxconn
+            @TLS|maxconn 50|frontend other|bind :81 ; divide max-connections
+            server b 10.0.0.2:80 maxconn 1|server c 10.0.0.3:80 maxconn 9 ; one fixed limit
+            server b 10.0.0.2:80 maxconn 1|use-server b if { path /b } ; several pools
+            http-request set-var(txn.k) hdr(x-k)|http-request deny unless { var(txn.k) -m str k } ; every value
+            capture request header K len 1|http-request deny if { capture.req.hdr(0) -m str k } ; full length
+            http-request deny unless { urlp_reg(id) ^[^%]*$ } ; are decoded
+            http-request deny if { cook_sub() bad } ; any cookie
+            http-request deny if { nbsrv(other) eq 0 } ; live servers
+            http-request redirect location /login if { url_sub admin } ; without the query
+            bind :81 accept-proxy|http-request deny if { dst_port 8443 } ; PROXY header
+            http-request set-header X-Real-IP %[hdr(x-forwarded-for)] ; forge
+            http-request del-header Upgrade ; WebSockets
+            http-request set-uri %[path] ; the query
+            http-request replace-uri ^([^?]*)(.*) \\1 ; the query
+            http-response del-header ^x-secret -m reg ; del-header
+            http-request set-mark 1 ; set-mark
+            http-request wait-for-body time 1s ; wait-for-body
+            default_backend b|backend b|option http-buffer-request|server b 10.0.0.2:80 ; slow bodies
+            option http-restrict-req-hdr-names reject ; punctuation
+            http-send-name-header Host ; rewrite.host
+            source 10.0.0.9 interface eth1 ; interface
+            tcp-request later reject ; tcp-request later
+            @TLS ciphers ECDHE-RSA-AES256-GCM-SHA384 ; your policy
+            @TLS|global|ssl-default-bind-curves secp384r1 ; your policy
+            backend b|server b b.test:443 ssl ciphersuites TLS_AES_256_GCM_SHA384 ; your policy
+            bind :443 ssl crt-list options ; crt-list
+            bind :443 ssl crt-list filters strict-sni ; filters
+            .if defined(UNSET)|http-request del-header X-User|.endif ; not set
+            .if !defined(UNSET)|http-request allow|.endif ; old machine
+            .if version_before(3.0)|http-request deny|.endif ; skips it
+            """)
+    void blocks(String lines, String reason) throws Exception {
+        Files.writeString(directory.resolve("options"), "a.pem [ssl-min-ver TLSv1.3]\n");
+        Files.writeString(directory.resolve("filters"), "a.pem *.a.test !inner.a.test\n");
+        ImportResult result = imported(lines);
+
+        assertThat(flat(result)).containsPattern("unresolved-import:.*\\Q" + reason + "\\E.* listeners:");
+        assertThat(Imports.read(directory, result)).isNotInstanceOf(ConfigReader.Valid.class);
+    }
+
+    @Test
+    void theDenialsOfABackendNeedItsFrontend() throws Exception {
+        assertThat(flat(Imports.of(directory, "haproxy.cfg", "backend b\nhttp-request deny\nserver a 10.0.0.1:80\n")))
+                .contains("unresolved-import", "need a listener");
+    }
+
+    private ImportResult imported(String lines) throws Exception {
+        String source = ("defaults|mode http|listen web|bind :80|server a 10.0.0.1:80|" + lines)
+                .replace("@TLS", "bind :443 ssl crt a.pem")
+                .replace("@USE", "http-request cache-use c")
+                .replace("@STORE", "http-response cache-store c")
+                .replace("@TABLE", "stick-table type ip size 1k store http_req_rate(1500)")
+                .replace("@TRACK", "http-request track-sc0")
+                .replace("@LIMIT", "http-request deny if { sc_http_req_rate(0) gt 5 }");
+        return Imports.of(directory, "haproxy.cfg", source.replace('|', '\n'));
+    }
+
+    private String yaml(String lines) throws Exception {
+        Files.writeString(directory.resolve("u.htpasswd"), "");
+        ImportResult result = imported(lines);
+        Imports.valid(directory, result);
+        return flat(result);
+    }
+
+    /** The output on one line, without comments and commas. */
+    private static String flat(ImportResult result) {
+        return result.yaml().replaceAll("# .*|,", "").replaceAll("\\s+", " ");
+    }
+}
