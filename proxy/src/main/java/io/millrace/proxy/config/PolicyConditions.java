@@ -18,12 +18,22 @@ public final class PolicyConditions {
         CrossChecks.present(policy.items(key)).forEach(match -> MatchChecks.checkExclusion(key, match, reading));
     }
 
-    /** A match on the path is built for each path form, because the backend may read the path in any of them. */
+    /**
+     * A path matches in every form and case, and an exact one also with a final slash. Backends take all of these for the
+     * same page.
+     */
     public static List<MatchConfig> build(Values policy, Key<List<Located<Values>>> key) {
         return policy.items(key).stream()
-                .map(Located::value)
+                .map(match -> match.value().with(MatchSpec.IGNORE_CASE, new Located<>(true, match.spot())))
                 .flatMap(match -> forms(match).map(form -> WildcardPaths.resolveAll(MatchSpec.build(match, form))))
+                .map(match -> match.withPaths(match.paths().stream()
+                        .flatMap(PolicyConditions::spellings)
+                        .toList()))
                 .toList();
+    }
+
+    private static Stream<String> spellings(String path) {
+        return path.startsWith("=") && !path.endsWith("/") ? Stream.of(path, path + "/") : Stream.of(path);
     }
 
     private static Stream<PathForm> forms(Values match) {

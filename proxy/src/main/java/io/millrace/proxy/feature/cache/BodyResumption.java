@@ -52,6 +52,11 @@ final class BodyResumption implements Fetch.Listener {
         this.fetch = client.newFetch(this);
     }
 
+    /** Whether another request is likely to bring the same body. A generated page often differs each time. */
+    static boolean suits(StoredResponse response) {
+        return response.body.length() >= 0 && (response.etag != null || response.lastModified != null);
+    }
+
     void start() {
         Conditions.removeAll(fetch.head());
         if (shared.etag != null && !shared.etag.startsWith("W/")) {

@@ -20,17 +20,14 @@ import org.jspecify.annotations.Nullable;
  * One GET or HEAD request on a route with a cache: it is served from a stored response, from another request's fill, or from
  * a fill of its own.
  *
- * <p>Threading: the worker of the client's connection. Limits: it waits for {@value #MAX_JOINS} fills of others at most,
- * and in all for a second longer than it takes one to become overdue.
+ * <p>Threading: the worker of the client's connection. Limits: it waits for the results of {@value #MAX_JOINS} fills of
+ * others at most, and in all for {@link Fill#MAX_WAIT_NANOS}.
  */
 @NullMarked
 final class CacheLookup implements Interception.Handler, Fill.Owner {
 
     /** The first response may turn out to vary, or to be for another kind of user. */
     private static final int MAX_JOINS = 2;
-
-    /** When a fill is overdue, one of its followers starts the next. The others give that one this long. */
-    private static final long SECOND_CHANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String HIT = RouteCache.NAME + "; hit";
     private static final String IF_ERROR = "; detail=stale-if-error";
@@ -58,7 +55,9 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private int joins;
     /** When it stops waiting for other requests; set at the first join. */
     private long waitEndNanos;
-    /** Whether it has given up on a fill that goes on. */
+    /** Whether the last fill that it followed was too slow. */
+    private boolean retrying;
+    /** Whether it waits for no further fill. */
     private boolean impatient;
 
     private CacheLookup(RouteCache route, Request policyRequest, Pool pool) {
@@ -149,6 +148,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         if (other == null) {
             if (impatient || (seeks && store.fills.find(key) != null)) {
                 own.storeNothing();
+            } else if (retrying) {
+                own.markRetry();
             }
             start(own, stored);
         } else if (!tryFollow(other, stored, nowNanos)) {
@@ -168,8 +169,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         if (!other.join(callback, nowNanos)) {
             return false;
         }
-        if (joins++ == 0) {
-            waitEndNanos = nowNanos + Fill.patienceNanos(stored) + SECOND_CHANCE_NANOS;
+        if (joins == 0 && !retrying) {
+            waitEndNanos = nowNanos + Fill.MAX_WAIT_NANOS + (stored == null ? 0 : stored.timing.latencyNanos());
         }
         fill = other;
         waiter = callback;
@@ -190,6 +191,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         public void accept(FillEvent event) {
             client.worker().tryExecute(() -> {
                 if (equals(waiter) && sender == null && !tryUse(event, sinceNanos)) {
+                    retrying = event instanceof FillEvent.Delayed;
+                    joins += retrying ? 0 : 1;
                     stopFollowing(event == FillEvent.Delayed.STREAMING);
                 }
             });

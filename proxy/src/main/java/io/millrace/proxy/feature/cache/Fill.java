@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
  * It goes on for a limited time when they have left.
  *
  * <p>A follower that has got the head can no longer take another response. So followers wait for the complete body, unless
- * it has a known length and keeps arriving. One of unknown length could outgrow the cache, and tie its readers together.
+ * it keeps arriving and a {@link BodyResumption} could complete it. One of unknown length could also outgrow the cache, and
+ * tie its readers together.
+ *
+ * <p>A stuck request looks like a slow page, for which all followers at once would overload the backend. So they retry one
+ * by one, a second apart, and the first response serves those that still wait.
  *
  * <p>Threading: the worker that started it; {@link #join} and {@link #leave} on any worker.
  */
@@ -53,8 +57,19 @@ final class Fill implements Fetch.Listener {
     /** Followers stream a body of known length that still arrives this long after its head. */
     private static final long STREAM_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The longest wait of a follower, beyond the page's usual time. */
+    static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A body of known length has stalled if less than this arrives in {@link Timing#PATIENCE_NANOS}. */
+    private static final int PROGRESS_BYTES = 8 * 1024;
+
     /** How long it runs without clients, unless the page is known to need more. */
     private static final long BACKGROUND_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How often that time starts again for a body of known length that has never stalled. */
+    private static final int MAX_EXTENSIONS = 9;
 
     private final CacheConfig config;
     private final Fills fills;
@@ -63,14 +78,18 @@ final class Fill implements Fetch.Listener {
     private final Fills.Key key;
     private final Worker worker;
     private final Runnable resumeLater = this::resumeLater;
-    private final Deadline silence = new SilenceDeadline();
-    private final Deadline backgroundLimit = new BackgroundDeadline();
+    private final Deadline stall = deadline(this::onStalled);
+    private final Deadline patience = deadline(this::onOverdue);
+    private final Deadline backgroundLimit = deadline(this::onBackgroundLimit);
 
     private @Nullable Fetch fetch;
     private @Nullable Owner owner;
     private boolean stores = true;
     private boolean overdue;
+    private boolean isRetry;
     private long headNanos;
+    private int uncountedBytes;
+    private int extensions;
 
     // Guarded by this.
     private final List<Consumer<FillEvent>> followers = new ArrayList<>(0);
@@ -95,9 +114,13 @@ final class Fill implements Fetch.Listener {
         this.worker = worker;
     }
 
-    /** The time after which a request is overdue, given the stored response that it refreshes. */
-    static long patienceNanos(@Nullable StoredResponse refreshed) {
-        return refreshed == null ? Timing.PATIENCE_NANOS : refreshed.timing.patienceNanos();
+    private static Timing timing(@Nullable StoredResponse refreshed) {
+        return refreshed == null ? Timing.UNKNOWN : refreshed.timing;
+    }
+
+    /** Its owner has waited for a stalled fill, and so have its followers. Call it before the start. */
+    void markRetry() {
+        isRetry = true;
     }
 
     /** Another fill stores this response. A copy for each client would evict other entries. Call it before the start. */
@@ -118,10 +141,17 @@ final class Fill implements Fetch.Listener {
             Conditions.removeAll(fetch.head());
         }
         storage.open(fetch.head(), refreshed);
-        if (storage.fallback() != null) {
+        Timing usual = timing(refreshed);
+        boolean covered = storage.fallback() != null;
+        if (covered) {
             fetch.skipConnectRetry();
+            worker.setDeadline(patience, usual.patienceNanos());
         }
-        worker.setDeadline(silence, patienceNanos(refreshed));
+        long retryNanos = isRetry ? RETRY_INTERVAL_NANOS : usual.retryNanos();
+        // A retry is pointless just before the stale response is served.
+        if (!covered || retryNanos + RETRY_INTERVAL_NANOS < usual.patienceNanos()) {
+            worker.setDeadline(stall, retryNanos);
+        }
         client.start(fetch, waiting != null);
     }
 
@@ -193,7 +223,9 @@ final class Fill implements Fetch.Listener {
     private synchronized boolean tryRunInBackground(@Nullable StoredResponse refreshed) {
         if (!inBackground && fills.background.tryAcquire()) {
             inBackground = true;
-            worker.setDeadline(backgroundLimit, Math.max(BACKGROUND_NANOS, patienceNanos(refreshed)));
+            worker.setDeadline(
+                    backgroundLimit,
+                    Math.max(BACKGROUND_NANOS, timing(refreshed).patienceNanos()));
         }
         return inBackground;
     }
@@ -211,29 +243,39 @@ final class Fill implements Fetch.Listener {
 
     // ---- time
 
-    private final class BackgroundDeadline extends Deadline {
-        @Override
-        protected void onDeadline() {
+    private static Deadline deadline(Runnable action) {
+        return new Deadline() {
+            @Override
+            protected void onDeadline() {
+                action.run();
+            }
+        };
+    }
+
+    private synchronized void onBackgroundLimit() {
+        if (joinable && arriving != null && arriving.response().body.length() >= 0 && extensions++ < MAX_EXTENSIONS) {
+            worker.setDeadline(backgroundLimit, BACKGROUND_NANOS);
+        } else {
             giveUp();
         }
     }
 
-    /** The backend has been silent for too long. Its response is still stored if it comes. */
-    private final class SilenceDeadline extends Deadline {
-        @Override
-        protected void onDeadline() {
-            withdraw();
-            if (arriving != null) {
-                arriving.response().body.stall();
-                release(Delayed.STALLED);
-                return;
-            }
-            noteFailure();
-            overdue = true;
-            release(Delayed.OVERDUE);
-            if (owner != null) {
-                owner.onOverdue();
-            }
+    /** Its followers try elsewhere. Its response is still stored if it comes. */
+    private void onStalled() {
+        withdraw();
+        release(Delayed.STALLED);
+        if (arriving != null) {
+            arriving.response().body.stall();
+        }
+    }
+
+    private void onOverdue() {
+        noteFailure();
+        overdue = true;
+        withdraw();
+        release(Delayed.OVERDUE);
+        if (owner != null) {
+            owner.onOverdue();
         }
     }
 
@@ -282,7 +324,8 @@ final class Fill implements Fetch.Listener {
     private synchronized void begin(Arrived stored) {
         arriving = stored;
         headNanos = worker.coarseNanos();
-        worker.setDeadline(silence, Timing.PATIENCE_NANOS);
+        worker.cancelDeadline(patience);
+        worker.setDeadline(stall, Timing.PATIENCE_NANOS);
         Begun begun = new Begun(stored.response());
         followers.forEach(follower -> follower.accept(begun));
     }
@@ -315,14 +358,18 @@ final class Fill implements Fetch.Listener {
         StoredBody body = current.response().body;
         boolean storing = !body.overflowed();
         body.append(source, bytes);
-        worker.setDeadline(silence, Timing.PATIENCE_NANOS);
-        boolean sized = body.length() >= 0;
+        uncountedBytes += bytes;
         if (storing && body.overflowed()) {
             storage.onUnshared(current.backendStatus());
             giveUp();
             release(Delayed.STREAMING);
-        } else if (worker.coarseNanos() - headNanos >= (sized ? STREAM_AFTER_NANOS : Timing.PATIENCE_NANOS)) {
-            release(sized ? current : Delayed.STREAMING);
+        } else if (body.length() < 0 || uncountedBytes >= PROGRESS_BYTES) {
+            uncountedBytes = 0;
+            worker.setDeadline(stall, Timing.PATIENCE_NANOS);
+            boolean resumable = BodyResumption.suits(current.response());
+            if (worker.coarseNanos() - headNanos >= (resumable ? STREAM_AFTER_NANOS : Timing.PATIENCE_NANOS)) {
+                release(resumable ? current : Delayed.STREAMING);
+            }
         }
     }
 
@@ -352,6 +399,10 @@ final class Fill implements Fetch.Listener {
         }
         close();
         release(complete);
+        Fill retry = fills.find(key);
+        if (retry != null && !storage.outdated() && storage.elapsedNanos() < MAX_WAIT_NANOS) {
+            retry.release(complete);
+        }
     }
 
     @Override
@@ -376,7 +427,8 @@ final class Fill implements Fetch.Listener {
     private synchronized void close() {
         withdraw();
         over = true;
-        worker.cancelDeadline(silence);
+        worker.cancelDeadline(stall);
+        worker.cancelDeadline(patience);
         worker.cancelDeadline(backgroundLimit);
         storage.close();
         if (arriving != null) {

@@ -30,11 +30,11 @@ sealed interface FillEvent {
 
     /** The fill goes on, but is not worth waiting for. */
     enum Delayed implements FillEvent {
-        /** The head takes far longer than usual, which counts as a failure of the backend. */
+        /** The head takes far longer than usual, and a stale response may replace it. */
         OVERDUE,
-        /** Nothing more of the body arrives. */
+        /** The head is late, or the body hardly moves. Another request may do better. */
         STALLED,
-        /** A body of unknown length keeps arriving. */
+        /** The body keeps arriving, but followers cannot stream it. */
         STREAMING
     }
 }

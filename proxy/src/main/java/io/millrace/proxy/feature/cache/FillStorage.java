@@ -68,6 +68,10 @@ final class FillStorage {
         return old;
     }
 
+    long elapsedNanos() {
+        return worker.nowNanos() - sentNanos;
+    }
+
     /** The old response if it may take the place of an error. */
     @Nullable
     StoredResponse fallback() {
@@ -158,7 +162,11 @@ final class FillStorage {
         }
         boolean wholeWanted =
                 tried && (status == 206 || status == 304) && eligible(sent, head) && isWholeReusable(sent, head);
-        if (tried && isGet && !wholeWanted) {
+        // Some backends leave Cache-Control out of a 304. That says nothing about an anonymous client's whole response.
+        boolean inconclusive = status == 304
+                && request.identity() == CacheRequest.Identity.ANONYMOUS
+                && head.find(CacheRequest.CACHE_CONTROL) < 0;
+        if (tried && isGet && !wholeWanted && !inconclusive) {
             onUnshared(status);
         } else {
             removeOld(status);
@@ -217,7 +225,7 @@ final class FillStorage {
     }
 
     private Freshness freshness(HeaderLines headers) {
-        long delaySeconds = TimeUnit.NANOSECONDS.toSeconds(worker.nowNanos() - sentNanos);
+        long delaySeconds = TimeUnit.NANOSECONDS.toSeconds(elapsedNanos());
         return Freshness.of(headers, WallClock.source().instant(), delaySeconds);
     }
 

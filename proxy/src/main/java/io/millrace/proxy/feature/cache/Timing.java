@@ -15,13 +15,18 @@ record Timing(long receivedNanos, long latencyNanos, long fullLatencyNanos) {
     /** How long a backend may be silent, beyond its usual time, before clients stop relying on that request. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** That of a URL without a stored response. */
+    static final Timing UNKNOWN = new Timing(0, 0, 0);
+
+    private static final long MAX_REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(8);
+
     static Timing of(long sentNanos, long receivedNanos) {
         return new Timing(receivedNanos, receivedNanos - sentNanos, receivedNanos - sentNanos);
     }
 
-    /** A quick 304 says nothing about how long a changed page takes. */
+    /** A quick 304 says nothing about how long a changed page takes. But one very slow response must not count forever. */
     Timing revalidated(long sentNanos, long nowNanos) {
-        return new Timing(nowNanos, nowNanos - sentNanos, fullLatencyNanos);
+        return new Timing(nowNanos, nowNanos - sentNanos, Math.min(fullLatencyNanos, MAX_REMEMBERED_NANOS));
     }
 
     boolean sentAfter(Timing other) {
@@ -31,5 +36,10 @@ record Timing(long receivedNanos, long latencyNanos, long fullLatencyNanos) {
     /** The time after which a refresh is overdue. */
     long patienceNanos() {
         return PATIENCE_NANOS + Math.max(latencyNanos, fullLatencyNanos) / 2 * 3;
+    }
+
+    /** The time after which one of the clients that wait for a refresh sends a request of its own. */
+    long retryNanos() {
+        return PATIENCE_NANOS + latencyNanos;
     }
 }

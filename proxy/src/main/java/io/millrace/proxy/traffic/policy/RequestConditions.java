@@ -8,6 +8,7 @@ import io.millrace.proxy.config.Scheme;
 import io.millrace.proxy.config.TextPart;
 import io.millrace.proxy.config.ValueMatch;
 import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.route.PathView;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.FieldName;
@@ -40,20 +41,32 @@ public final class RequestConditions {
         return all.isEmpty() ? null : allOf(all);
     }
 
-    /** Whether a request meets any of these matches, which have no {@code not}. A path that cannot be decoded does. */
+    /** Whether a request meets any of these matches, which have no {@code not}. An ambiguous path does. */
     public static Predicate<Request> anyOf(List<MatchConfig> matches) {
         List<Predicate<RouteRequest>> tests =
                 matches.stream().map(RequestConditions::whole).toList();
         return request -> {
             RouteRequest routed = request.owner().routeRequest();
             for (int i = 0; i < tests.size(); i++) {
-                if (!routed.lookAt(TargetConditions.view(matches.get(i)))
+                PathView view = TargetConditions.view(matches.get(i));
+                if (!routed.lookAt(view)
+                        || (view == PathView.DECODED && hasOtherSeparator(routed))
                         || tests.get(i).test(routed)) {
                     return true;
                 }
             }
             return false;
         };
+    }
+
+    /** Servlet containers cut a segment at a semicolon, and servers on Windows read a backslash as a slash. */
+    private static boolean hasOtherSeparator(RouteRequest request) {
+        for (int at = request.pathStart(); at < request.pathEnd(); at++) {
+            if (request.path()[at] == ';' || request.path()[at] == '\\') {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** All conditions of a match, those on the host and path included. */

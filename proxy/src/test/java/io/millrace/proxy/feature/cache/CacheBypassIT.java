@@ -36,6 +36,9 @@ final class CacheBypassIT {
             { path: /shop/me }                        | /shop/men        | false
             [ { host: b }, { query: { draft: "1" } } ] | /shop/x?draft=1 | true
             { host: b, query: { draft: "1" } }        | /shop/x?draft=1  | false
+            { path: /shop/me }                        | /shop/me;a=1     | true
+            { path: =/shop/me }                       | /shop/ME/        | true
+            { host: b }                               | /shop/me;a=1     | false
             { source: 127.0.0.0/8 }                   | /shop/x          | true
             """)
     void conditionsSeeTheRequestBeforeItsRewrite(String bypass, String target, boolean bypassed) throws Exception {

@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -272,5 +273,47 @@ final class CacheCollapsingIT {
         WireResponse hit = site.get("/small", "Range: bytes=4000-");
         assertThat(hit.text().equals(small.substring(4000))).isTrue();
         assertThat(site.requests).hasSize(2);
+    }
+
+    @Test
+    @Tag("lab")
+    void followersOfASlowPageRetryOneByOneAndTheFirstResponseServesTheRest() throws Exception {
+        Held first = begin(20);
+        List<Held> retries = List.of(site.nextHeld(), site.nextHeld());
+        site.respond("page", CachedSite.EXPIRED);
+        for (Held each : List.of(first, retries.get(0), retries.get(1))) {
+            each.connection().send(Answers.ok("page", CachedSite.EXPIRED));
+        }
+        for (RawClient client : clients) {
+            assertThat(client.response().text()).isEqualTo("page");
+        }
+        assertThat(site.requests).hasSizeLessThan(10);
+        assertThat(site.outcomes("stale_on_error")).isZero();
+    }
+
+    @ParameterizedTest
+    @Tag("lab")
+    @CsvSource({"ETag: \"1\", 1", "X-Generated: 1, 1000"})
+    void noFollowerStreamsATrickleOrAPageThatCannotBeResumed(String header, int bytes) throws Exception {
+        Held first = begin(1);
+        site.respond("own", FRESH);
+        first.connection().send("HTTP/1.1 200 OK\r\n" + FRESH + header + "\r\nContent-Length: 120000\r\n\r\n");
+        try (Background threads = new Background()) {
+            Future<WireResponse> read = threads.start(() -> clients.get(1).response());
+            for (int i = 0; i < 100 && !Await.holdsWithin(Duration.ofMillis(100), read::isDone); i++) {
+                first.connection().send("x".repeat(bytes));
+            }
+            assertThat(read).isDone();
+            assertThat(read.get().text()).isEqualTo("own");
+        }
+    }
+
+    @Test
+    void aBare304DoesNotStopCollapsing() throws Exception {
+        site.respond(request -> "HTTP/1.1 304 Not Modified\r\n\r\n");
+        site.get("/", "If-None-Match: \"1\"");
+        site.hold();
+        begin(1).connection().send(Answers.ok("page", FRESH));
+        assertThat(clients.get(1).response().text()).isEqualTo("page");
     }
 }

@@ -44,8 +44,8 @@ final class CacheStreamingIT {
 
     private boolean trickle() {
         try {
-            shared.sendSeen(BODY.substring(sent, sent + 100));
-            sent += 100;
+            shared.sendSeen(BODY.substring(sent, sent + 1000));
+            sent += 1000;
             return follower.unreadBytes() > 0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
