@@ -9,23 +9,26 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The files that record the releases, in one directory for each. The README beside them explains how they are made. */
-final class Baselines {
+public final class Baselines {
     /** The system property that names the release to record, by the first eight digits of its commit id. */
     private static final String RECORD = "millrace.compat.record";
 
     /** Whether this run records a release. */
-    static final boolean RECORDING = System.getProperty(RECORD) != null;
+    public static final boolean RECORDING = System.getProperty(RECORD) != null;
 
     private static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
 
     /** The baselines of features that a release did not have yet. Any other missing baseline is an error. */
-    private static final Map<String, Set<String>> ABSENT =
-            Map.of("f26268db", Set.of("gtm.txt", "drill-plan.txt", "stored"), "0c889612", Set.of("stored"));
+    private static final Map<String, Set<String>> ABSENT = Map.of(
+            "f26268db",
+            Set.of("gtm.txt", "drill-plan.txt", "stored", "acme", "upgrade-messages.txt"),
+            "086bcbee",
+            Set.of("acme", "upgrade-messages.txt"));
 
     private Baselines() {}
 
     /** The file or directory {@code name} of every release. */
-    static List<Path> ofEveryRelease(String name) throws IOException {
+    public static List<Path> ofEveryRelease(String name) throws IOException {
         try (Stream<Path> entries = Files.list(DIRECTORY)) {
             return entries.filter(Files::isDirectory)
                     .filter(release -> !ABSENT.getOrDefault(
@@ -38,7 +41,7 @@ final class Baselines {
     }
 
     /** The file or directory {@code name} of the release that this run records. */
-    static Path recorded(String name) {
+    public static Path recorded(String name) {
         String release = System.getProperty(RECORD, "");
         if (!release.matches("[0-9a-f]{8}")) {
             throw new IllegalArgumentException(RECORD + ": " + release + " (expected: 8 digits of a commit id)");
@@ -54,7 +57,7 @@ final class Baselines {
     }
 
     /** Copies a directory with its content. It replaces no file. */
-    static void copy(Path from, Path to) throws IOException {
+    public static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file)));

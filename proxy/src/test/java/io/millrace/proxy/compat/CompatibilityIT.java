@@ -57,6 +57,11 @@ class CompatibilityIT {
     }
 
     @Test
+    void keepsTheMembersOfUpgradeMessages() throws ReflectiveOperationException, IOException {
+        assertCompatible("upgrade-messages.txt", UpgradeMessages.surface());
+    }
+
+    @Test
     void keepsMetricsAndLabels(@TempDir Path directory) throws Exception {
         try (EveryMeter node = EveryMeter.start(directory)) {
             assertCompatible(

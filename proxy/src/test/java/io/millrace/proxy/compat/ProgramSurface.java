@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,6 +50,14 @@ final class ProgramSurface {
             "status",
             "transport",
             "verdict");
+
+    /** By metric, a further label with fixed words. Other metrics may use that label for names. */
+    private static final Map<String, String> ENUM_LABEL_OF_METRIC = Map.of(
+            "millrace_cluster_peers", "link",
+            "millrace_sessions", "keys",
+            "millrace_sessions_bytes", "keys",
+            "millrace_sessions_evicted_total", "keys",
+            "millrace_tls_certificate_left_seconds", "section");
 
     private ProgramSurface() {}
 
@@ -197,20 +206,24 @@ final class ProgramSurface {
                 surface.add(metric, type.group(2));
             } else if (!line.startsWith("#")) {
                 for (Matcher label = LABEL.matcher(line); label.find(); ) {
-                    surface.add(metric, label(label.group(1), label.group(2)));
+                    describeLabel(metric, label.group(1), label.group(2), surface);
                 }
             }
         }
         // A scrape has no line for a metric without a value, such as a latency before the first request.
         for (Meter meter : registry.getMeters()) {
             for (Tag tag : meter.getId().getTags()) {
-                surface.add(PrometheusText.name(meter.getId()), label(tag.getKey(), tag.getValue()));
+                describeLabel(PrometheusText.name(meter.getId()), tag.getKey(), tag.getValue(), surface);
             }
         }
         return surface;
     }
 
-    private static String label(String name, String value) {
-        return ENUM_LABELS.contains(name) ? name + "=\"" + value + "\"" : "label " + name;
+    private static void describeLabel(String metric, String name, String value, Surface surface) {
+        String withValue = name + "=\"" + value + "\"";
+        surface.add(metric, ENUM_LABELS.contains(name) ? withValue : "label " + name);
+        if (name.equals(ENUM_LABEL_OF_METRIC.get(metric))) {
+            surface.add(metric, withValue);
+        }
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * The node that writes the stored data of a release, and reads it again. Stored records refer to the names and
  * addresses in this configuration, so add to it but change nothing.
  *
- * <p>It has no health checks, so it connects to no endpoint but the two that requests to its listener go to.
+ * <p>Its pools have no health checks, so it connects to no endpoint but those that {@link #start} is given.
  */
 final class StatefulNode {
     /** The state directory, relative to the node's directory. */
@@ -31,7 +31,17 @@ final class StatefulNode {
             node: { name: n1, workers: 1, transport: %s, state-dir: %s }
             admin: { bind: "127.0.0.1:0" }
             cluster: { name: site, bind: "%s:%d", overrides: shared }
-            listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: shop, access-log: off } ]
+            listeners:
+              - { name: web, bind: "127.0.0.1:0", protocol: http, pool: shop, access-log: off }
+              - name: www
+                bind: 127.0.0.1:0
+                protocol: http
+                access-log: off
+                routes:
+                  - match: { path: /pay/ }
+                    pool: pay
+                    auth: { jwt: { issuer: id, audience: pay, keys: "http://%8$s/jwks" } }
+                  - { pool: pages, cache: { default-ttl: 1h } }
             links:
               - { name: line-1, source: 127.0.0.1, bandwidth: 1Gbit }
               - { name: line-2, source: 127.0.0.2, bandwidth: 1Gbit }
@@ -58,6 +68,9 @@ final class StatefulNode {
                   - { name: a, endpoints: [ "192.0.2.1:80", "192.0.2.2:80", "192.0.2.3:80", "192.0.2.4:80" ] }
                   - { name: b, endpoints: [ "192.0.2.5:80", "192.0.2.6:80" ] }
                   - { name: c, endpoints: [ "192.0.2.7:80" ] }
+              - { name: pages, endpoints: [ "%8$s" ] }
+              - name: pay
+                discovery: { consul: { server: "http://%8$s", service: pay, tag: v2, datacenter: east } }
             gtm:
               bind: "127.0.0.1:0"
               failback: manual
@@ -68,22 +81,36 @@ final class StatefulNode {
                 - { name: drilled, addresses: [ 198.51.100.3 ] }
                 - { name: pair, addresses: [ 198.51.100.4, 198.51.100.5 ] }
                 - { name: busy, addresses: [ 198.51.100.6 ], capacity: 8000/s }
+                - { name: checked, addresses: [ 127.0.0.1 ], health-check: { type: tcp, port: %9$s } }
               services:
                 - { name: held.gtm.example, policies: [ { name: all, default: main, backup: spare } ] }
-                - { name: drilled.gtm.example, policies: [ { name: all, default: drilled, backup: spare } ] }
+                - { name: drilled.gtm.example, ttl: 5s, policies: [ { name: all, default: drilled, backup: spare } ] }
                 - { name: pinned.gtm.example, policies: [ { name: all, default: pair, backup: spare } ] }
                 - { name: pair.gtm.example, policies: [ { name: all, default: pair } ] }
                 - { name: busy.gtm.example, policies: [ { name: all, default: busy } ] }
+                - { name: checked.gtm.example, policies: [ { name: all, default: checked } ] }
             """;
 
     private StatefulNode() {}
 
-    /** Starts the node in {@code directory}, with these endpoints in the two zones of pool {@code shop}. */
-    static AdminNode start(Path directory, String east, String west) throws Exception {
+    /**
+     * Starts the node in {@code directory}, with these endpoints in the two zones of pool {@code shop}.
+     *
+     * @param services the address of its Consul agent, its JWKS server and the endpoint of pool {@code pages}
+     */
+    static AdminNode start(Path directory, String east, String west, String services) throws Exception {
         return AdminNode.start(
                 directory,
                 CONFIGURATION.formatted(
-                        TestTransport.name(), STATE, CLUSTER_HOST, freePort(), east, west, String.join(", ", FLEET)));
+                        TestTransport.name(),
+                        STATE,
+                        CLUSTER_HOST,
+                        freePort(),
+                        east,
+                        west,
+                        String.join(", ", FLEET),
+                        services,
+                        services.substring(services.indexOf(':') + 1)));
     }
 
     private static int freePort() throws IOException {

@@ -5,9 +5,17 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.decision.Edit;
 import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.DrillPlanReader;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.WireResponse;
+import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,10 +23,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,9 +46,13 @@ class StoredDataIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String STORED = "stored";
 
+    /** Apart from the plan that the recorder runs, because a single node refuses to fail itself. */
+    private static final String NODE_PLAN = "node-plan.yaml";
+
     @TempDir
     private static Path scratch;
 
+    private static RecordingBackend backend;
     private static AdminNode node;
     private static Map<String, Double> storedPeaks;
 
@@ -65,13 +79,18 @@ class StoredDataIT {
         Path state = directory.resolve(StatefulNode.STATE);
         Baselines.copy(stored.resolve(StatefulNode.STATE), state);
         storedPeaks = movePeaksToThisHour(state.resolve("demand.bin"));
-        node = StatefulNode.start(directory, "192.0.2.41:80", "192.0.2.42:80");
+        // It is no Consul agent, so discovery has only its file.
+        backend = RecordingBackend.start(BackendScript.ok("page"));
+        node = StatefulNode.start(directory, "192.0.2.41:80", "192.0.2.42:80", backend.address());
     }
 
     @AfterParameterizedClassInvocation
-    static void stop() {
+    static void stop() throws IOException {
         if (node != null) {
             node.close();
+        }
+        if (backend != null) {
+            backend.close();
         }
     }
 
@@ -188,7 +207,7 @@ class StoredDataIT {
         JsonNode released = JSON.readTree(stored.resolve("report-response.json").toFile());
         assertThat(row(released, "name", "verdict")).isEqualTo("lose-east passed");
         assertThat(node.json("/drills/reports").path("problems")).isEmpty();
-        assertContains(node.json("/drills/reports/" + text(released, "id")), released, "report");
+        ReleasedJson.assertContains(node.json("/drills/reports/" + text(released, "id")), released, "report");
     }
 
     @Test
@@ -204,8 +223,70 @@ class StoredDataIT {
     }
 
     @Test
-    void thePlanUsesEveryKeyOfItsRelease() throws IOException {
-        String plan = Files.readString(stored.resolve("plan.yaml"));
+    void aPoolStartsWithTheEndpointsThatWereLastDiscovered() throws IOException {
+        assertThat(node.json("/pools/pay").path("zones"))
+                .flatMap(zone -> rows(zone.path("endpoints"), "name", "weight", "state").stream()
+                        .map(endpoint -> text(zone, "name") + " " + endpoint)
+                        .toList())
+                .containsExactlyInAnyOrderElementsOf(since030(
+                        "north 192.0.2.51:80 5 ready",
+                        "default [2001:db8:0:0:0:0:0:52]:81 1 ready",
+                        "default 192.0.2.53:82 1 draining"));
+    }
+
+    @Test
+    void aPurgeRemovesOnlyItsPrefix() throws IOException {
+        try (RawClient client = RawClient.connect(node.node().addresses("www").get(0))) {
+            List<String> paths = List.of("/news/today", "/about");
+            assertThat(misses(client, paths)).isEqualTo(paths);
+            replay("cache-purge", subject -> subject.replace("n1/", "n2/"));
+            assertThat(misses(client, paths)).isEqualTo(since030("/news/today"));
+        }
+    }
+
+    private static List<String> misses(RawClient client, List<String> paths) throws IOException {
+        List<String> misses = new ArrayList<>();
+        for (String path : paths) {
+            WireResponse response = client.exchange("GET " + path + " HTTP/1.1\r\nHost: shop.example\r\n\r\n");
+            if (!response.fields().all("Cache-Status").get(0).contains("; hit")) {
+                misses.add(path);
+            }
+        }
+        return misses;
+    }
+
+    @Test
+    void aClusterReloadKeepsItsOutcome() throws IOException {
+        replay("reload", UnaryOperator.identity());
+        assertThat(node.json("/reload/status").findValues("cluster"))
+                .map(reload -> row(reload, "state", "detail") + " " + rows(reload.path("nodes"), "name", "step"))
+                .isEqualTo(since030("undone by anybody from 127.0.0.1: wrong file [n1 undone]"));
+    }
+
+    /** Writes the stored values of one kind again, so that they apply although the stored records have expired. */
+    private void replay(String kind, UnaryOperator<String> subject) throws IOException {
+        Instant now = Instant.now();
+        List<Edit> edits = storedRecords().stream()
+                .filter(record -> text(record, "kind").equals(kind))
+                .map(record -> Edit.set(
+                        new RecordKey(kind, subject.apply(text(record, "subject"))),
+                        text(record, "value"),
+                        now.plus(Duration.ofHours(1))))
+                .toList();
+        node.node().decisions().store().write(OverrideScope.CLUSTER, new Origin("test", "n2", "", now), edits);
+    }
+
+    /** These values, or none for the release that had no discovery, cache, cluster reload or drill of a node. */
+    private List<String> since030(String... values) {
+        return stored.getParent().endsWith("086bcbee") ? List.of() : List.of(values);
+    }
+
+    @Test
+    void thePlansUseEveryKeyOfTheirRelease() throws IOException {
+        StringBuilder plan = new StringBuilder(Files.readString(stored.resolve("plan.yaml")));
+        for (String file : since030(NODE_PLAN)) {
+            plan.append(Files.readString(stored.resolve(file)));
+        }
         assertThat(Files.readAllLines(stored.resolveSibling("drill-plan.txt")))
                 .filteredOn(line -> line.startsWith("$."))
                 .isNotEmpty()
@@ -214,7 +295,7 @@ class StoredDataIT {
     }
 
     @Test
-    void thePlanMeansTheSame() throws Exception {
+    void thePlansMeanTheSame() throws Exception {
         String text = Files.readString(stored.resolve("plan.yaml"));
         JsonNode preview = node.change("/drills/preview", JSON.writeValueAsString(Map.of("plan", text)));
         assertThat(row(preview, "name", "depth", "durationSeconds")).isEqualTo("lose-east state 3");
@@ -233,6 +314,12 @@ class StoredDataIT {
         assertThat(plan.expect())
                 .isEqualTo(new DrillPlan.Expect(
                         Duration.ofSeconds(10), Duration.ofSeconds(15), Duration.ofMinutes(2), 25));
+
+        for (String file : since030(NODE_PLAN)) {
+            assertThat(DrillPlanReader.read(file, Files.readString(stored.resolve(file)), null)
+                            .nodes())
+                    .containsExactly("n1");
+        }
     }
 
     private List<JsonNode> storedRecords() throws IOException {
@@ -243,22 +330,6 @@ class StoredDataIT {
     private static String dnsAnswer(String service) throws IOException {
         JsonNode explanation = node.json("/gtm/explain?name=" + service + ".gtm.example&from=203.0.113.1");
         return text(explanation, "state") + " " + explanation.path("answers");
-    }
-
-    /** Objects may have gained members. Everything else must be equal. */
-    private static void assertContains(JsonNode current, JsonNode released, String path) {
-        if (released.isObject()) {
-            for (var member : released.properties()) {
-                assertContains(current.path(member.getKey()), member.getValue(), path + "." + member.getKey());
-            }
-        } else if (released.isArray()) {
-            assertThat(current).as(path).hasSameSizeAs(released);
-            for (int i = 0; i < released.size(); i++) {
-                assertContains(current.path(i), released.get(i), path + "[" + i + "]");
-            }
-        } else {
-            assertThat(current.toString()).as(path).isEqualTo(released.toString());
-        }
     }
 
     private static JsonNode named(JsonNode array, String name) {

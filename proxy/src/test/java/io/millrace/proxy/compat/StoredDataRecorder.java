@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.DnsClient;
@@ -26,6 +27,17 @@ final class StoredDataRecorder {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String HELD_SERVICE = "/gtm/explain?name=held.gtm.example&from=203.0.113.1";
 
+    private static final String INSTANCES = """
+            [ { "Service": { "Address": "192.0.2.51", "Port": 80, "Meta": { "zone": "north" }, "Weights": { "Passing": 5 } } },
+              { "Service": { "Address": "2001:db8::52", "Port": 81 } },
+              { "Service": { "Address": "192.0.2.53", "Port": 82 },
+                "Checks": [ { "CheckID": "_service_maintenance:pay", "Status": "critical" } ] } ]
+            """;
+
+    private static final String JWKS = """
+            { "keys": [ { "kty": "OKP", "crv": "Ed25519", "kid": "first", "x": "QnesGxTYPv6RPZzGG_K_SDT0XwK_8FxdLPq37N9KNZc" } ] }
+            """;
+
     private final AdminNode node;
 
     private StoredDataRecorder(AdminNode node) {
@@ -38,18 +50,34 @@ final class StoredDataRecorder {
         JsonNode report;
         try (RecordingBackend east = RecordingBackend.start(BackendScript.ok("east"));
                 RecordingBackend west = RecordingBackend.start(BackendScript.ok("west"));
-                AdminNode node = StatefulNode.start(scratch, east.address(), west.address())) {
+                RecordingBackend services = RecordingBackend.start(BackendScript.http(
+                        request -> Answers.ok(request.target().equals("/jwks") ? JWKS : INSTANCES)));
+                AdminNode node = StatefulNode.start(scratch, east.address(), west.address(), services.address())) {
             StoredDataRecorder recorder = new StoredDataRecorder(node);
+            recorder.reloadClusterAndRollBack();
+            recorder.purge();
             recorder.reportDemand();
             report = recorder.runDrill(plan);
             recorder.holdPool();
             recorder.holdDnsPolicy();
             recorder.setOverrides();
             recorder.startHold();
+            UpgradeMessages.record(node.node(), stored.resolve("upgrade"));
         }
         Files.delete(scratch.resolve(StatefulNode.STATE).resolve("lock"));
         Baselines.copy(scratch.resolve(StatefulNode.STATE), stored.resolve(StatefulNode.STATE));
         Files.writeString(stored.resolve("report-response.json"), report + "\n");
+    }
+
+    private void reloadClusterAndRollBack() throws IOException {
+        post("/reload", Map.of("scope", "cluster"));
+        await("/reload/status", "/cluster/state", "kept");
+        post("/rollback", Map.of("scope", "cluster", "reason", "wrong file"));
+        await("/reload/status", "/cluster/state", "undone");
+    }
+
+    private void purge() throws IOException {
+        post("/cache/purge", Map.of("prefix", "https://shop.example/news/", "scope", "cluster"));
     }
 
     private void reportDemand() throws IOException {

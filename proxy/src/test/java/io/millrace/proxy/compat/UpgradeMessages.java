@@ -1,0 +1,100 @@
+package io.millrace.proxy.compat;
+
+import io.millrace.proxy.control.StateMessage;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.node.Node;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.InflaterInputStream;
+
+/** The JSON messages in which features pass their state to the successor in an upgrade. */
+final class UpgradeMessages {
+    /** The classes with a {@link StateMessage} constant. */
+    private static final List<String> SENDERS = List.of(
+            "capacity.NodeCapacity",
+            "discovery.NodeDiscovery",
+            "drill.DrillUpgrade",
+            "gtm.TrafficUpgrade",
+            "links.NodeLinks",
+            "policy.auth.JwtPart");
+
+    private UpgradeMessages() {}
+
+    static Map<String, StateMessage<?>> byKind() throws ReflectiveOperationException {
+        Map<String, StateMessage<?>> formats = new HashMap<>();
+        for (String sender : SENDERS) {
+            for (Field field :
+                    Class.forName("io.millrace.proxy.feature." + sender).getDeclaredFields()) {
+                if (field.getType() == StateMessage.class) {
+                    field.setAccessible(true);
+                    StateMessage<?> format = (StateMessage<?>) field.get(null);
+                    formats.put(format.kind(), format);
+                }
+            }
+        }
+        return formats;
+    }
+
+    /** Every kind, member and enum value, including those that no recorded message has. */
+    static Surface surface() throws ReflectiveOperationException {
+        Surface surface = new Surface();
+        byKind().forEach((kind, format) -> describe(format.type(), kind, new HashSet<>(), surface));
+        return surface;
+    }
+
+    /** {@code enclosing} has the records on the path, since one may contain itself. */
+    private static void describe(Type type, String path, Set<Type> enclosing, Surface surface) {
+        surface.add(path);
+        if (type instanceof ParameterizedType generic) {
+            Stream.of(generic.getActualTypeArguments())
+                    .forEach(argument -> describe(argument, path, enclosing, surface));
+        } else if (type instanceof Class<?> plain && plain.isEnum()) {
+            Stream.of(plain.getEnumConstants()).forEach(value -> surface.add(path, "= " + ((Enum<?>) value).name()));
+        } else if (type instanceof Class<?> plain && plain.isRecord() && enclosing.add(plain)) {
+            for (RecordComponent component : plain.getRecordComponents()) {
+                describe(component.getGenericType(), path + "." + component.getName(), enclosing, surface);
+            }
+            enclosing.remove(plain);
+        }
+    }
+
+    /** Writes what the node would offer to a successor now, with one line for each message. */
+    static void record(Node node, Path directory) throws ReflectiveOperationException, IOException {
+        Set<String> kinds = byKind().keySet();
+        Files.createDirectory(directory);
+        for (UpgradePart part : node.upgradeParts()) {
+            part.offer(message -> {
+                if (kinds.contains(message.kind())) {
+                    Path file = file(directory, message.kind());
+                    Files.writeString(file, json(message) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                }
+            });
+            part.resume();
+        }
+    }
+
+    static Path file(Path directory, String kind) {
+        return directory.resolve(kind.replace('/', '-') + ".jsonl");
+    }
+
+    static String json(TransferMessage message) throws IOException {
+        try (InputStream in = new InflaterInputStream(message.body())) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

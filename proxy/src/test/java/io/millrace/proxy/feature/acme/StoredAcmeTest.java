@@ -1,0 +1,109 @@
+package io.millrace.proxy.feature.acme;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.compat.Baselines;
+import io.millrace.proxy.compat.ReleasedJson;
+import io.millrace.proxy.feature.acme.SimulatedCluster.SimulatedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The ACME files of each release. The simulation has its own clock, so their certificates never expire here. */
+class StoredAcmeTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ACME = "acme";
+    private static final String NODE = "n1";
+    private static final Set<String> ISSUED = Set.of("a.test", "*.b.test");
+    private static final Set<String> WANTED = Set.of("a.test", "*.b.test", "refused.test");
+
+    @TempDir
+    private Path directory;
+
+    static List<Path> releases() throws IOException {
+        return Baselines.ofEveryRelease(ACME);
+    }
+
+    /** The CA issues two certificates, suggests their renewal on day 40, and refuses a third until day 2. */
+    @BeforeAll
+    static void recordIfAsked(@TempDir Path scratch) throws IOException {
+        if (!Baselines.RECORDING) {
+            return;
+        }
+        SimulatedCluster cluster = new SimulatedCluster(scratch, 1);
+        long start = cluster.nowMillis;
+        long day = TimeUnit.DAYS.toMillis(1);
+        cluster.names = ISSUED;
+        cluster.window = new AcmeCa.Window(start + 40 * day, start + 41 * day, 0);
+        cluster.start(NODE);
+        cluster.run(Duration.ofMinutes(1));
+        cluster.names = WANTED;
+        cluster.failure = node -> new OrderException("too many orders", true, start + 2 * day);
+        cluster.run(Duration.ofMinutes(1));
+        Baselines.copy(scratch.resolve(NODE).resolve(ACME), Baselines.recorded(ACME));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aNodeKeepsTheCertificatesTheAccountAndTheSchedule(Path released) throws IOException {
+        AccountKey account = copyOf(released).account();
+        SimulatedCluster cluster = new SimulatedCluster(directory, 2);
+        cluster.names = WANTED;
+        cluster.nowMillis += TimeUnit.DAYS.toMillis(1);
+        SimulatedNode node = cluster.start(NODE);
+
+        cluster.run(Duration.ofMinutes(1));
+        assertThat(node.served).containsOnlyKeys(ISSUED);
+        assertThat(cluster.orders).isEmpty();
+
+        cluster.after(Duration.ofDays(38));
+        assertThat(cluster.orders).extracting(order -> order.request().name()).containsExactly("refused.test");
+
+        cluster.after(Duration.ofDays(2));
+        assertThat(cluster.orders)
+                .allMatch(order -> order.request().account().equals(account))
+                .extracting(order -> order.request().name())
+                .containsExactlyInAnyOrderElementsOf(WANTED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aFileThatIsReadAndSavedAgainLosesNothing(Path released) throws IOException {
+        AcmeFiles source = copyOf(released);
+        AcmeFiles target = new AcmeFiles(directory, SimulatedCluster.CA, () -> true);
+        target.save(source.account());
+        for (String name : WANTED) {
+            target.save(source.state(name));
+        }
+
+        try (Stream<Path> files = Files.walk(released)) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .hasSize(1 + WANTED.size())
+                    .allSatisfy(file -> {
+                        Path saved = directory.resolve(ACME).resolve(released.relativize(file));
+                        ReleasedJson.assertContains(read(saved), read(file), file.toString());
+                    });
+        }
+    }
+
+    private AcmeFiles copyOf(Path released) throws IOException {
+        Path state = Files.createDirectory(directory.resolve(NODE));
+        Baselines.copy(released, state.resolve(ACME));
+        return new AcmeFiles(state, SimulatedCluster.CA, () -> true);
+    }
+
+    private static JsonNode read(Path file) throws IOException {
+        return JSON.readTree(file.toFile());
+    }
+}
