@@ -128,13 +128,6 @@
       <artifactId>reactor-netty-http</artifactId>
       <version>${reactor-netty.version}</version>
     </dependency>
-    <dependency>
-      <!-- RollingUpgradeIT compiles release 086bcbee, which needs it. -->
-      <groupId>com.maxmind.db</groupId>
-      <artifactId>maxmind-db</artifactId>
-      <version>4.2.0</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

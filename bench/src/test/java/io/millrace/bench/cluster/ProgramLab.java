@@ -25,6 +25,9 @@ final class ProgramLab implements AutoCloseable {
     /** The code under test. */
     static final String CURRENT = System.getProperty("java.class.path");
 
+    /** The root of the repository. */
+    static final Path HOME = Path.of(System.getProperty("millrace.home", ".."));
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String ADMIN = "http://127.0.0.1:9901";
 
@@ -51,6 +54,7 @@ final class ProgramLab implements AutoCloseable {
     private final int clientHost;
     private final NodeProcess clients;
     private final Map<Integer, NodeProcess> nodes = new HashMap<>();
+    private final List<ProcessHandle> successors = new ArrayList<>();
     private UnaryOperator<String> edit = UnaryOperator.identity();
     private int sessions;
 
@@ -101,20 +105,26 @@ final class ProgramLab implements AutoCloseable {
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", classPath));
         command.addAll(
                 List.of("--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.io=ALL-UNNAMED"));
+        command.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
         command.addAll(
                 List.of("-Dmillrace.rehearsal.exchanges=0", "io.millrace.proxy.cli.Main", "run", file.toString()));
         return command;
     }
 
-    /** Starts {@code millrace upgrade} for a node. Its standard error goes to its output. */
-    Process upgrade(int host) throws IOException {
-        Path launcher = Path.of(System.getProperty("millrace.home", ".."), "bin", "millrace");
+    /** Runs {@code millrace upgrade} for a node. A successor runs until the lab is closed. */
+    UpgradeResult upgrade(int host) throws IOException, InterruptedException {
+        Path launcher = HOME.resolve("bin/millrace");
         List<String> command = new ArrayList<>(lan().on(host));
         command.addAll(List.of(
                 launcher.toString(),
                 "upgrade",
                 cluster.file("n" + host + ".yaml").toString()));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment()
+                .put("MILLRACE_JVM_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m -Dmillrace.rehearsal.exchanges=0");
+        UpgradeResult result = UpgradeResult.of(builder);
+        result.successor().ifPresent(successors::add);
+        return result;
     }
 
     /** Stops a node gracefully. */
@@ -219,6 +229,7 @@ final class ProgramLab implements AutoCloseable {
 
     @Override
     public void close() {
+        successors.forEach(ProcessHandle::destroyForcibly);
         cluster.close();
     }
 }

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,14 +17,11 @@ final class RollingUpgradeIT {
 
     private static final int CLIENTS = 40;
 
-    @TempDir
-    private Path directory;
-
     @ParameterizedTest(name = "release {0}")
-    @CsvSource({"f26268db, false", "086bcbee, true"})
-    void noSessionOrSharedDecisionIsLost(String commit, boolean sharesDecisions) throws Exception {
+    @CsvSource({"f26268db, false, false", "086bcbee, true, false", "0c889612, true, true"})
+    void noSessionOrSharedDecisionIsLost(String commit, boolean sharesDecisions, boolean handsOver) throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there is no lab network").isNull();
-        String release = EarlierRelease.build(commit, directory);
+        String release = EarlierRelease.build(commit).classPath();
 
         try (ProgramLab lab = new ProgramLab(3)) {
             SharedDecisions decisions = new SharedDecisions(lab);
@@ -38,7 +32,9 @@ final class RollingUpgradeIT {
                 lab.start(host, 1, release, "");
             }
             serveOnAllNodes(lab);
-            assertUpgradeIsRefused(lab);
+            if (!handsOver) {
+                assertUpgradeIsRefused(lab);
+            }
 
             // The coordinator goes first, so both versions take that role in a mixed cluster.
             if (sharesDecisions) {
@@ -50,7 +46,11 @@ final class RollingUpgradeIT {
                 decisions.undoOn(1, 2);
             }
             assertThat(lab.metric(2, "millrace_cluster_unread_messages_total")).isZero();
-            replace(lab, 2, 1, ProgramLab.CURRENT);
+            if (handsOver) {
+                upgradeInPlace(lab, 2);
+            } else {
+                replace(lab, 2, 1, ProgramLab.CURRENT);
+            }
             replace(lab, 3, 2, ProgramLab.CURRENT);
 
             if (sharesDecisions) {
@@ -65,11 +65,17 @@ final class RollingUpgradeIT {
 
     /** A release before 0.3.0 cannot hand over, so the restarts that follow are the only way. */
     private static void assertUpgradeIsRefused(ProgramLab lab) throws IOException, InterruptedException {
-        Process command = lab.upgrade(1);
-        String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(command.waitFor()).as(output).isEqualTo(3);
-        assertThat(output).contains("0.3.0").containsIgnoringCase("restart");
+        UpgradeResult upgrade = lab.upgrade(1);
+        assertThat(upgrade.exitCode()).as(upgrade.output()).isEqualTo(3);
+        assertThat(upgrade.output()).contains("0.3.0").containsIgnoringCase("restart");
         lab.assertAllClientsKeepTheirBackends(1);
+    }
+
+    private static void upgradeInPlace(ProgramLab lab, int host) throws IOException, InterruptedException {
+        UpgradeResult upgrade = lab.upgrade(host);
+        assertThat(upgrade.exitCode()).as(upgrade.output()).isZero();
+        lab.assertAllClientsKeepTheirBackends(host);
+        serveOnAllNodes(lab);
     }
 
     private static void replace(ProgramLab lab, int host, int seed, String classPath) throws IOException {

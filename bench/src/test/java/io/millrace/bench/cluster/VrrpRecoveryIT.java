@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The holder of a Keepalived address loses its network or its backends, and returns, under steady load. */
 @Tag("recovery")
@@ -86,9 +86,10 @@ final class VrrpRecoveryIT {
         assertOnlyRequestsInFlightWereLost("drill", 1, before);
     }
 
-    @Test
-    void aNodeOfTheLastReleaseSharesOnlyRealHolds(@TempDir Path directory) throws Exception {
-        String release = EarlierRelease.build("086bcbee", directory);
+    @ParameterizedTest(name = "release {0}")
+    @ValueSource(strings = {"086bcbee", "0c889612"})
+    void aNodeOfAnEarlierReleaseSharesOnlyRealHolds(String commit) throws Exception {
+        String release = EarlierRelease.build(commit).classPath();
         int old = 2;
         start("", host -> {
             if (host == old) {

@@ -1,0 +1,289 @@
+package io.millrace.bench.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.proxy.node.Versions;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code millrace upgrade} from a running process of release 0.3.0 to the current build. */
+@Tag("lab")
+@Timeout(600)
+final class ReleaseUpgradeIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String HOST = "127.0.0.1";
+    private static final String ALICE = "Authorization: Bearer alice";
+    private static final Pattern CLOSE = Pattern.compile("(?i)connection: close");
+    private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
+
+    private static final Map<String, String> CACHE_CONTROL = Map.of(
+            "/cached/page", "max-age=600",
+            "/cached/download", "public, max-age=0",
+            "/cached/account", "private; max-age=0");
+
+    /** No state directory, so that all state comes from the old process. That exits only if its connections move. */
+    private static final String CONFIGURATION = """
+            node: { workers: 1, shutdown-grace: 1h }
+            admin: { bind: 127.0.0.1:0 }
+            listeners:
+              - name: web
+                bind: 127.0.0.1:0
+                protocol: http
+                access-log: off
+                routes:
+                  - { match: { path: /cached/ }, pool: app, cache: { default-ttl: 10m, stale-if-error: 1h } }
+                  - { pool: app }
+              - { name: relay, bind: 127.0.0.1:0, protocol: tcp, pool: echo }
+            pools:
+              - { name: app, discovery: { file: endpoints.yaml } }
+              - { name: echo, endpoints: [ "127.0.0.1:%d" ] }
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<ProcessHandle> processes = new ArrayList<>();
+    private HttpServer backend;
+    private ServerSocket echo;
+    private int webPort;
+    private int adminPort;
+    private volatile boolean cachedPagesFail;
+
+    @BeforeEach
+    void startBackends() throws IOException {
+        backend = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        backend.createContext("/", this::respond);
+        backend.start();
+        echo = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var unused = threads.submit(() -> {
+            try (Socket client = echo.accept()) {
+                return client.getInputStream().transferTo(client.getOutputStream());
+            }
+        });
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (ProcessHandle process : processes) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+        threads.shutdownNow();
+        backend.stop(0);
+        echo.close();
+    }
+
+    @Test
+    void keepsClientsAndStateButNoCacheEntryOfOneUser() throws Exception {
+        String endpoint = HOST + ":" + backend.getAddress().getPort();
+        Path endpoints = Files.writeString(directory.resolve("endpoints.yaml"), "endpoints: [ '" + endpoint + "' ]\n");
+        Process old = start(EarlierRelease.build("0c889612"));
+        assertThat(admin("/status").at("/node/version").asText()).isEqualTo("0.3.0");
+        post("/pools/app/endpoints/" + endpoint, "{ \"weight\": 7 }");
+        fillCache();
+        Files.writeString(endpoints, "unreadable: [\n");
+
+        try (Socket relay = connect(awaitPort("listener relay (tcp)"))) {
+            assertEchoes(relay, "before");
+            upgradeUnderTraffic(old);
+            assertEchoes(relay, "after");
+        }
+
+        assertThat(admin("/status").at("/node/version").asText()).isEqualTo(Versions.ofMillrace());
+        assertThat(admin("/pools/app/endpoints/" + endpoint).path("weight").asInt())
+                .isEqualTo(7);
+        assertThat(get("/cached/page")).contains("millrace; hit").endsWith("content of /cached/page");
+        cachedPagesFail = true;
+        assertThat(List.of(get("/cached/download"), get("/cached/account")))
+                .allSatisfy(response ->
+                        assertThat(response).startsWith("HTTP/1.1 500").endsWith("failed"));
+        assertThat(log()).doesNotContain("cannot read the state");
+    }
+
+    /** Also shows that the release has stored all three responses, and gives them to anybody. */
+    private void fillCache() throws IOException {
+        get("/cached/page");
+        get("/cached/account");
+        get("/cached/download", ALICE);
+        cachedPagesFail = true;
+        for (String path : CACHE_CONTROL.keySet()) {
+            assertThat(get(path)).endsWith("content of " + path);
+        }
+        cachedPagesFail = false;
+    }
+
+    private void upgradeUnderTraffic(Process old) throws Exception {
+        List<Future<Integer>> clients = List.of(threads.submit(client(old, false)), threads.submit(client(old, true)));
+        UpgradeResult upgrade = UpgradeResult.of(millrace(ProgramLab.HOME, "upgrade"));
+        upgrade.successor().ifPresent(processes::add);
+        assertThat(upgrade.exitCode()).as("%s%s", upgrade.output(), log()).isZero();
+        assertThat(old.onExit()).as(this::log).succeedsWithin(PATIENCE);
+        assertThat(old.exitValue()).isZero();
+        for (Future<Integer> client : clients) {
+            assertThat(client.get()).as("requests").isPositive();
+        }
+    }
+
+    /** Sends requests until the old process has exited, and counts them. It never retries. */
+    private Callable<Integer> client(Process old, boolean keepAlive) {
+        return () -> {
+            int requests = 0;
+            while (old.isAlive()) {
+                try (Socket socket = connect(webPort)) {
+                    String response;
+                    do {
+                        response = exchange(socket, "GET /live", "");
+                        assertThat(response).startsWith("HTTP/1.1 200").endsWith("content of /live");
+                        requests++;
+                        // Limits the rate, so that closed connections do not use up the ports.
+                    } while (!old.waitFor(2, TimeUnit.MILLISECONDS)
+                            && keepAlive
+                            && !CLOSE.matcher(response).find());
+                }
+            }
+            return requests;
+        };
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            boolean fails = cachedPagesFail && CACHE_CONTROL.containsKey(path);
+            if (!fails) {
+                exchange.getResponseHeaders().add("Cache-Control", CACHE_CONTROL.getOrDefault(path, "no-store"));
+                exchange.getResponseHeaders().add("ETag", "\"1\"");
+            }
+            byte[] body = (fails ? "failed" : "content of " + path).getBytes(UTF_8);
+            exchange.sendResponseHeaders(fails ? 500 : 200, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    private Process start(EarlierRelease release) throws IOException {
+        Files.writeString(directory.resolve("lb.yaml"), CONFIGURATION.formatted(echo.getLocalPort()));
+        Process node = millrace(release.home(), "run")
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile())
+                .start();
+        processes.add(node.toHandle());
+        webPort = awaitPort("listener web (http)");
+        adminPort = awaitPort("admin");
+        ProgramLab.await(
+                () -> directory.resolve("run").toFile().list((parent, name) -> name.endsWith(".sock")).length > 0,
+                this::log);
+        return node;
+    }
+
+    private ProcessBuilder millrace(Path home, String command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                home.resolve("bin/millrace").toString(),
+                command,
+                directory.resolve("lb.yaml").toString());
+        Map<String, String> environment = builder.environment();
+        environment.put("MILLRACE_JAVA", System.getProperty("java.home"));
+        environment.put("MILLRACE_JVM_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0");
+        environment.put(
+                "MILLRACE_RUNTIME_DIR",
+                Files.createDirectories(directory.resolve("run")).toString());
+        return builder;
+    }
+
+    private int awaitPort(String subject) {
+        Matcher line = Pattern.compile(Pattern.quote(subject + " on " + HOST) + ":(\\d+)\\D")
+                .matcher("");
+        ProgramLab.await(() -> line.reset(log()).find(), this::log);
+        return Integer.parseInt(line.group(1));
+    }
+
+    private String log() {
+        try {
+            return Files.readString(directory.resolve("log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private String get(String path, String... headers) throws IOException {
+        try (Socket socket = connect(webPort)) {
+            return exchange(socket, "GET " + path, "", headers);
+        }
+    }
+
+    private JsonNode admin(String path) throws IOException {
+        try (Socket socket = connect(adminPort)) {
+            String response = exchange(socket, "GET " + path, "");
+            return new ObjectMapper().readTree(response.substring(response.indexOf("\r\n\r\n")));
+        }
+    }
+
+    private void post(String path, String json) throws IOException {
+        try (Socket socket = connect(adminPort)) {
+            assertThat(exchange(
+                            socket,
+                            "POST " + path,
+                            json,
+                            "Content-Type: application/json",
+                            "Content-Length: " + json.length()))
+                    .startsWith("HTTP/1.1 200");
+        }
+    }
+
+    private static Socket connect(int port) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
+        return socket;
+    }
+
+    /** Returns the head and the body. The JDK's clients would hide a broken connection by retrying. */
+    private static String exchange(Socket socket, String methodAndPath, String body, String... headers)
+            throws IOException {
+        List<String> lines = new ArrayList<>(List.of(methodAndPath + " HTTP/1.1", "Host: localhost"));
+        lines.addAll(List.of(headers));
+        socket.getOutputStream().write((String.join("\r\n", lines) + "\r\n\r\n" + body).getBytes(UTF_8));
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) in.readUnsignedByte());
+        }
+        Matcher length = CONTENT_LENGTH.matcher(head);
+        assertThat(length.find()).as("a length in %s", head).isTrue();
+        return head + new String(in.readNBytes(Integer.parseInt(length.group(1))), UTF_8);
+    }
+
+    private static void assertEchoes(Socket relay, String text) throws IOException {
+        relay.getOutputStream().write(text.getBytes(UTF_8));
+        assertThat(relay.getInputStream().readNBytes(text.length()))
+                .asString(UTF_8)
+                .isEqualTo(text);
+    }
+}
