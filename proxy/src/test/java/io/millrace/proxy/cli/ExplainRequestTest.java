@@ -101,6 +101,15 @@ final class ExplainRequestTest {
     }
 
     @Test
+    void printsAConcurrencyLimit() throws IOException {
+        text = FILE.replace("rate-limit: { rate: 10/m }", "concurrency-limit: { by: { header: X-Key }, max: 2 }");
+
+        assertThat(explain("http://a/health")).isZero();
+
+        assertThat(output.toString()).contains("policy    listener concurrency-limit: 2 at once, by header X-Key\n");
+    }
+
+    @Test
     void leavesOutAPolicyOfTheListenerThatTheRouteSetsToOff() throws IOException {
         assertThat(explain("http://a/health")).isZero();
 

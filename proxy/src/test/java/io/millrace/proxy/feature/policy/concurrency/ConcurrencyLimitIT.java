@@ -120,6 +120,20 @@ final class ConcurrencyLimitIT {
     }
 
     @Test
+    void theAccessLogNamesTheLimit() throws Exception {
+        Path log = directory.resolve("access.log");
+        node.reload(file(1).replace(
+                        "http2: { enabled: on }", "access-log: { to: '" + log + "', format: '%{status} %{failure}' }"));
+        try (RawClient held = hold()) {
+            assertThat(status()).isEqualTo(429);
+
+            Await.until("the line is written", () -> log.toFile().length() > 0);
+            assertThat(log).hasContent("429 concurrency_limited");
+            held.reset();
+        }
+    }
+
+    @Test
     void countsSurviveAChangeOfTheMaximumAndItsReversal() throws Exception {
         try (RawClient held = hold()) {
             node.reload(file(2));
