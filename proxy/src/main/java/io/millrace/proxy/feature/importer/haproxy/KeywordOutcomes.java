@@ -99,7 +99,8 @@ final class KeywordOutcomes {
             option originalto : X-Original-To is not sent
             option forwarded : backends get X-Forwarded-* headers instead of Forwarded
             option persist, force-persist, ignore-persist : a sticky client keeps its endpoint while that is available
-            retry-on : only idempotent requests are retried, after a lost connection; see retries.statuses
+            retry-on : a failed connect is always retried, and a sent request at most if it is idempotent and its \
+            connection is lost; see retries.statuses
             compression algo, compression algo-res : responses of 256 bytes or more are compressed, and only with gzip
             compression offload : backends still get Accept-Encoding, and may compress
             compression minsize-res : responses are compressed from 256 bytes; see compression.min-size

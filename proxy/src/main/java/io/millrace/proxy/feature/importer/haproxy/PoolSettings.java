@@ -240,8 +240,10 @@ final class PoolSettings {
                 out.differs(server.line(), pool, "connections to a backup stay open when a primary returns");
             }
             if (server.has("agent-check")) {
-                out.differs(
-                        server.line(), pool, "the agent is not asked; `millrace ctl` can drain or weight an endpoint");
+                out.refusedGuard(
+                        server.line(),
+                        "the agent is not asked, so it cannot stop or limit this server's traffic;"
+                                + " use a health-check, or let it run `millrace ctl`");
             }
         }
     }

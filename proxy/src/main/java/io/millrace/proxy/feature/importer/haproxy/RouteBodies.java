@@ -23,7 +23,8 @@ final class RouteBodies {
         body.put("auth", state.policies.get("auth")).put("rate-limit", state.policies.get("rate-limit"));
         ProxySection backend = state.backend;
         if (action.has("pool") && backend != null) {
-            body.putAll(state.policies)
+            body.put("retries", retries(backend))
+                    .putAll(state.policies)
                     .put("rewrite", state.rewrite == null ? null : unlessEmpty(state.rewrite.write(match)))
                     .put(
                             "request-headers",
@@ -38,6 +39,16 @@ final class RouteBodies {
                         .putAll(edit.changes().write()))
                 .toList();
         return body.put("response-headers", edits.isEmpty() ? null : Mapping.oneOrList(edits));
+    }
+
+    /** Null unless the backend's settings allow fewer retries of a sent request than Millrace's default. */
+    private static @Nullable Mapping retries(ProxySection backend) {
+        Directive causes = backend.last("retry-on");
+        if (causes != null && causes.args().stream().allMatch(cause -> cause.matches("none|conn-failure"))) {
+            return Mapping.of("count", 0);
+        }
+        String count = backend.value("retries");
+        return count.matches("[01]") ? Mapping.of("count", Integer.valueOf(count)) : null;
     }
 
     private static HeaderChanges requestHeaders(

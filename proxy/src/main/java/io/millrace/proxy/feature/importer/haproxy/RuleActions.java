@@ -17,7 +17,7 @@ final class RuleActions {
 
     /** Actions that change nothing for clients. */
     private static final String TUNING = "capture|set-log-level|set-nice|set-tos|set-priority-.*|do-log"
-            + "|set-[fb]c-tos|disable-l7-retry|wait-for-handshake|strict-mode|sc-(inc|set|add)-.*";
+            + "|set-[fb]c-tos|wait-for-handshake|strict-mode|sc-(inc|set|add)-.*";
 
     private final HaproxyModel model;
     private final BindContext bind;
@@ -63,6 +63,8 @@ final class RuleActions {
         } else if (action.startsWith("track-sc")) {
             state.trackers.putIfAbsent(
                     action.substring("track-sc".length()), AccessPolicies.tracker(rule, state, model));
+        } else if (action.equals("disable-l7-retry")) {
+            state.policies.put("retries", Mapping.of("count", 0));
         } else if (action.equals("cache-use")) {
             NamedCache.use(rule, state, model.out());
         } else if (action.equals("set-timeout") && rule.arg(0).matches("server|tunnel")) {

@@ -44,10 +44,17 @@ final class FileSearch {
                 continue;
             }
             if (isFixed && !triesRequested && (hasFallback || !isFixedList(paths.subList(i, paths.size())))) {
-                context.out()
-                        .refusedGuard(
-                                directive,
-                                "a fixed file before the requested one, such as a maintenance page, is not looked for; delete it from this line");
+                if (extendsRequestedName(directive, flow, path)) {
+                    context.out()
+                            .differs(
+                                    directive,
+                                    "for an exact location or an index file, only $uri itself is looked for");
+                } else {
+                    context.out()
+                            .refusedGuard(
+                                    directive,
+                                    "a fixed file before the requested one, such as a maintenance page, is not looked for; delete it from this line");
+                }
                 continue;
             }
             triesRequested |= !isFixed;
@@ -81,6 +88,15 @@ final class FileSearch {
         return !names.isEmpty()
                 && names.get(names.size() - 1).constant() != null
                 && names.get(names.size() - 1).end().matches(".*\\.\\w+");
+    }
+
+    /** Whether the path comes from an argument such as $uri/index.html, and is fixed only because $uri is known. */
+    private static boolean extendsRequestedName(Directive directive, RequestFlow flow, NginxText path) {
+        String uri = flow.path().constant();
+        return uri != null
+                && directive.args().stream()
+                        .anyMatch(arg -> arg.startsWith("$uri")
+                                && arg.replace("$uri", uri).equals(path.constant()));
     }
 
     private static boolean isFixedList(List<NginxText> paths) {

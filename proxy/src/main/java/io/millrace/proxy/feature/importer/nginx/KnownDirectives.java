@@ -55,7 +55,7 @@ final class KnownDirectives {
             add_header add_header_inherit expires more_set_headers more_clear_headers http2 ssl valid_referers
             (?:gzip|brotli|zstd)(?:_types|_static)? gzip_comp_level gzip_min_length
             (?:proxy|grpc)_(?:pass|set_header|hide_header|pass_header|connect_timeout|read_timeout|next_upstream(?:_tries)?)
-            (?:proxy|grpc)_ssl_(?:verify|name|server_name|certificate|certificate_key|trusted_certificate)
+            (?:proxy|grpc)_ssl_(?:verify|verify_depth|name|server_name|certificate|certificate_key|trusted_certificate)
             proxy_(?:http_version|redirect|cookie_(?:domain|path|flags)|intercept_errors|bind|method|set_body|pass_request_(?:body|headers)|no_cache)
             proxy_cache_(?:key|bypass|valid|use_stale|methods|min_uses|revalidate|background_update|convert_head|max_range_offset)
             proxy_cache proxy_cache_lock(?:_age|_timeout)? proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
@@ -65,7 +65,7 @@ final class KnownDirectives {
             """);
 
     private static final List<Rule> DIFFERENT = rules("""
-            ssl_ciphers ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command|verify_depth) : Millrace uses the ciphers of its TLS profile
+            ssl_ciphers ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command) : Millrace uses the ciphers of its TLS profile
             ssl_stapling = off : no OCSP response is fetched; a certificate's ocsp can name a file
             ssl_stapling_file : not stapled until you name it in the certificate's ocsp
             ssl_early_data = off : clients cannot send early data

@@ -94,6 +94,10 @@ final class RouteList {
             routes.add(Mapping.of("match", Mapping.of("path-regex", Mapping.oneOrList(deniedInPaths)))
                     .putAll(RouteWriter.responding(403)));
         }
+        // These requests must not use up a limit that some locations share through the listener.
+        Stream.of("rate-limit", "concurrency-limit")
+                .filter(listener::has)
+                .forEach(key -> routes.forEach(route -> route.put(key, "off")));
         entries.forEach(entry ->
                 routes.add(Mapping.of("match", entry.requests().toMatch()).putAll(entry.route())));
         listener.put("routes", routes);

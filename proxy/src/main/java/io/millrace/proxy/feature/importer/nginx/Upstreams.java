@@ -97,6 +97,9 @@ final class Upstreams {
         Directive connectTimeout = scope.find(ProxyTarget.module(pass) + "_connect_timeout");
         Duration connect = values.timeout(connectTimeout, 60);
         Directive upstream = defined.get(authority.toLowerCase(Locale.ROOT));
+        if (upstream != null) {
+            limitReuse(upstream, settings);
+        }
         List<Object> key = List.of(upstream == null ? authority : upstream, settings);
         Mapping pool = pools.get(key);
         if (pool == null) {
@@ -118,6 +121,21 @@ final class Upstreams {
                     "the pool has one connect timeout, that of its first route");
         }
         return pool;
+    }
+
+    /** Keeps clients from sharing a connection if the upstream allows it only one request. */
+    private void limitReuse(Directive upstream, Mapping settings) {
+        for (Directive limit : upstream.children()) {
+            if ((limit.name() + " " + limit.arg(0))
+                    .matches("keepalive_requests [01]|keepalive(?:_time|_timeout)? 0[a-z]*")) {
+                if ("h2".equals(settings.get("upstream-protocol"))) {
+                    out.refusedGuard(limit, "clients share HTTP/2 connections to a backend; check that it allows that");
+                } else {
+                    settings.child("idle-connections").put("max", 0);
+                    out.differs(limit, "each request gets a new backend connection");
+                }
+            }
+        }
     }
 
     private @Nullable Mapping single(Directive pass, String authority, int defaultPort) {

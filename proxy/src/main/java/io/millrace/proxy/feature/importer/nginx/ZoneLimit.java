@@ -89,11 +89,20 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
             draft.differsInGeneral(limit, "excess requests get 429");
             return new ZoneLimit(zone, partition, policy.put("max", max), max);
         }
-        policy.put("rate", rate.replace("r/", "/"))
-                .put("burst", values.number(limit, NginxValues.option(limit, "burst", "0"), 0, 999_999_999) + 1);
+        long perMinute = Long.parseLong(rate.replaceFirst("r.*", "")) * (rate.endsWith("s") ? 60 : 1);
+        int burst = values.number(limit, NginxValues.option(limit, "burst", "0"), 0, 999_999_999);
+        int undelayed = limit.args().contains("nodelay")
+                ? burst
+                : values.number(limit, NginxValues.option(limit, "delay", "0"), 0, 999_999_999);
+        if ((burst - undelayed) * 60L > perMinute) {
+            draft.refuse(
+                    limit,
+                    "nginx spreads this burst over more than a second, and Millrace forwards it at once;"
+                            + " lower the burst, or add nodelay and import again");
+        }
         draft.differsInGeneral(limit, "excess requests get 429, and none is delayed");
-        return new ZoneLimit(
-                zone, partition, policy, Long.parseLong(rate.replaceFirst("r.*", "")) * (rate.endsWith("s") ? 60 : 1));
+        policy.put("rate", rate.replace("r/", "/")).put("burst", burst + 1);
+        return new ZoneLimit(zone, partition, policy, perMinute);
     }
 
     /** The value of {@code by}; null for the client's address. */

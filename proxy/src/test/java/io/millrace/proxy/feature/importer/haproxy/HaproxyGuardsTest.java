@@ -24,6 +24,10 @@ final class HaproxyGuardsTest {
             option http-server-close ; idle-connections: {max: 0}
             server b 10.0.0.2:80 max-reuse 0 ; idle-connections: {max: 0}
             server b 10.0.0.2:80 pool-max-conn 7 ; idle-connections: {max: 7}
+            retry-on none ; retries: {count: 0}
+            retry-on conn-failure|retries 1 ; retries: {count: 0}
+            retries 1 ; retries: {count: 1}
+            retries 1|http-request disable-l7-retry if { path /pay } ; /pay} pool: web retries: {count: 0}
             @TLS strict-sni ; unknown-names: strict
             @TLS|timeout client-hs 2s ; handshake-timeout: 2s
             @TLS|global|tune.ssl.lifetime 60 ; tickets: off
@@ -50,6 +54,7 @@ final class HaproxyGuardsTest {
             @USE|http-response cache-store other ; cache:
             option http-server-close|option http-keep-alive ; idle-connections
             option http-server-close|no option http-server-close ; idle-connections
+            retries 3|retry-on conn-failure empty-response ; retries:
             stats enable|stats scope . ; admin:
             .if defined(UNSET)|log stdout local0|.endif|acl a path /a ; access-log
             """)
@@ -81,6 +86,7 @@ final class HaproxyGuardsTest {
             global|maxsslconn 10 ; maxsslconn
             global|harden.reject-privileged-ports.tcp on ; harden
             global|tune.h2.fe.glitches-threshold 5 ; glitches
+            server b 10.0.0.2:80 agent-check agent-port 81 ; the agent
             maxconn many ; maxconn
             @TLS|maxconn 50|frontend other|bind :81 ; divide max-connections
             server b 10.0.0.2:80 maxconn 1|server c 10.0.0.3:80 maxconn 9 ; one fixed limit

@@ -45,6 +45,9 @@ class NginxGuardsTest {
             limit_req_zone | limit_req zone=slow; location /a { APP } location /b { limit_req zone=fast; APP }
             limit_req_zone | limit_req_zone $uri zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
             limit_req_zone | limit_req_zone $host zone=z:1m rate=1r/s sync;
+            limit_req | location / { limit_req zone=fast burst=10; APP }
+            limit_req | location / { limit_req zone=slow burst=5 delay=4; APP }
+            keepalive_requests | upstream a { server a:1; keepalive_requests 1; } location / { grpc_pass a; }
             limit_req | auth_request /a; location = /a { internal; limit_req zone=slow; APP }
             limit_conn_zone | server_name a; limit_conn each 1; limit_conn site 9; location /a { APP }
             limit_conn | location / { limit_conn other 1; APP }
@@ -63,6 +66,7 @@ class NginxGuardsTest {
             merge_slashes | merge_slashes off; location /open { APP } location / { deny all; }
             types | location / { root /srv; types { } try_files $uri @a; } location @a { APP }
             types | location / { APP } location /f/ { internal; root /srv; types { } }
+            try_files | location = / { root /srv; try_files /down.html $uri @a; } location @a { APP }
             try_files | location / { root /srv; try_files $uri/index.html =404; }
             try_files | location / { root /srv; try_files /down.html $uri =404; }
             add_header | location / { add_header Content-Security-Policy $msec; APP }
@@ -93,6 +97,8 @@ class NginxGuardsTest {
             ssl_ciphers | HTTPS ssl_ciphers HIGH:!CHACHA20;
             ssl_ecdh_curve | HTTPS ssl_ecdh_curve secp384r1;
             ssl_conf_command | HTTPS ssl_conf_command MinProtocol TLSv1.3;
+            ssl_conf_command | HTTPS ssl_conf_command Ciphersuites TLS_AES_256_GCM_SHA384;
+            proxy_ssl_verify_depth | location / { proxy_pass https://a; proxy_ssl_verify on; proxy_ssl_verify_depth 1; }
             ssl_verify_depth | HTTPS ssl_verify_client on; ssl_client_certificate site.pem; ssl_verify_depth 0;
             proxy_ssl_ciphers | location / { proxy_pass https://a; proxy_ssl_ciphers AES256+EECDH; }
             waf_buffer_size | waf_buffer_size 1k;
@@ -112,6 +118,12 @@ class NginxGuardsTest {
             concurrency-limit: {by: route, max: 9} | server_name a; location / { limit_conn each 1; limit_conn site 9; APP }
             rate: 1/m | limit_req zone=fast; location /a { APP } location /login { limit_req zone=slow; APP }
             rate: 1/m | server { listen 80; listen [::]:80; location / { limit_req zone=slow; APP } } server { server_name b; }
+            burst: 10 | location / { limit_req zone=fast burst=9; APP }
+            burst: 21 | location / { limit_req zone=fast burst=20 delay=11; APP }
+            idle-connections: {max: 0} | upstream a { server a:1; keepalive 8; keepalive_requests 1; } location / { APP }
+            idle-connections: {max: 0} | upstream a { server a:1; keepalive 8; keepalive_timeout 0; } location / { APP }
+            protocol: https | HTTPS ssl_conf_command Ciphersuites TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384;
+            else: a | root /srv; try_files $uri/index.html $uri @a; location @a { APP }
             cookie: SID | limit_req_zone $cookie_SID zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
             per-endpoint: 2 | upstream a { server a:1 max_conns=9; server b:1 max_conns=2; }
             idle-connections: {max: 0} | location / { proxy_set_header Connection close; APP }
@@ -149,6 +161,14 @@ class NginxGuardsTest {
         assertThat(valid("location / { " + settings + " APP }"))
                 .contains("nothing is cached")
                 .doesNotContain("stale-if-error");
+    }
+
+    @Test
+    void aTraceRequestDoesNotUseUpASharedLimit() throws Exception {
+        assertThat(
+                        valid(
+                                "limit_req zone=slow; limit_conn each 1; location /a { APP } location /b { proxy_pass http://b; }"))
+                .containsPattern("TRACE.*405.*rate-limit: off, concurrency-limit: off");
     }
 
     @Test

@@ -101,7 +101,7 @@ class NginxImportTest {
             location / { proxy_pass http://a; gzip on; gzip_types text/css; }                | types: [text/html, text/css]
             location ~ ^/b { if ($request_uri ~ ^/b(/.*)) { proxy_pass http://a$1; } }       | regex: ^/b
             location = /a/b { return 302 web/; }                                             | location: /a/web/
-            limit_req_zone $http_key zone=z:1m rate=5r/s; location / { limit_req zone=z burst=9; proxy_pass http://a; } | rate: 5/s, burst: 10
+            limit_req_zone $http_key zone=z:1m rate=5r/s; location / { limit_req zone=z burst=9 nodelay; proxy_pass http://a; } | rate: 5/s, burst: 10
             geo $in { default 0; 10.0.0.0/8 1; } location / { if ($in = 0) { return 444; } proxy_pass http://a; } | source: 10.0.0.0/8
             server { listen unix:/run/a.sock; return 204; }                                  | mode: '0666'
             server { listen 81 proxy_protocol; set_real_ip_from 10.0.0.1/8; real_ip_header proxy_protocol; return 204; } | from: [10.0.0.0/8]

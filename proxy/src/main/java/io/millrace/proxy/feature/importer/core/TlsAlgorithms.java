@@ -1,0 +1,52 @@
+package io.millrace.proxy.feature.importer.core;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Finds the OpenSSL lists that demand more than Millrace's TLS profiles. The weakest choices of those are AES-128-GCM
+ * with ECDHE, X25519 and P-256.
+ */
+@NullMarked
+public final class TlsAlgorithms {
+
+    /** OpenSSL's names for the sets that have an ECDHE suite with AES-128-GCM. */
+    private static final String WEAKEST =
+            "ALL|DEFAULT|HIGH|PROFILE=SYSTEM|TLSv1\\.2|k?(?:ECDHE|EECDH)|ECDH|aRSA|a?ECDSA"
+                    + "|AES(?:128|GCM)?|ECDHE-(?:RSA|ECDSA)-AES128-GCM-SHA256";
+
+    private static final String OFFERED =
+            WEAKEST + "|AES256|CHACHA20|ECDHE-(?:RSA|ECDSA)-(?:AES256-GCM-SHA384|CHACHA20-POLY1305)";
+
+    private TlsAlgorithms() {}
+
+    /** With {@code onlyTls13}, only the list's security level has an effect. */
+    public static boolean ciphersAreStricter(String ciphers, boolean onlyTls13) {
+        return ciphers.matches(".*@SECLEVEL=[3-9].*") || (!onlyTls13 && excludesOffered(items(ciphers)));
+    }
+
+    /** For the cipher suites of TLS 1.3. */
+    public static boolean suitesAreStricter(String suites) {
+        return !items(suites).contains("TLS_AES_128_GCM_SHA256");
+    }
+
+    public static boolean curvesAreStricter(String curves) {
+        return items(curves).stream().noneMatch(item -> item.matches("(?i)auto|X25519|prime256v1|secp256r1|P-256"));
+    }
+
+    private static List<String> items(String list) {
+        return List.of(list.split("[:, ]+|(?=@)", -1));
+    }
+
+    private static boolean excludesOffered(List<String> items) {
+        return items.stream().noneMatch(item -> selects(item, WEAKEST))
+                || items.stream()
+                        .anyMatch(item -> item.matches("[!-](?!ALL$).+") && selects(item.substring(1), OFFERED));
+    }
+
+    /** An item such as EECDH+AESGCM is the intersection of its sets. */
+    private static boolean selects(String item, String sets) {
+        return Stream.of(item.split("\\+", -1)).allMatch(set -> set.matches(sets));
+    }
+}
