@@ -35,11 +35,15 @@ final class InexactTest {
     /** What happens to the requests with one result. */
     private static final class Side {
         final Set<Object> guards = new HashSet<>();
-        boolean serves;
+        final List<RequestFlow> served = new ArrayList<>();
         boolean redirectsTemporarily;
 
+        boolean serves() {
+            return !served.isEmpty();
+        }
+
         boolean isStricterThan(Side other) {
-            return other.serves && (serves ? !other.guards.containsAll(guards) : !guards.isEmpty());
+            return other.serves() && (serves() ? !other.guards.containsAll(guards) : !guards.isEmpty());
         }
     }
 
@@ -51,7 +55,6 @@ final class InexactTest {
 
     private final Side passed = new Side();
     private final Side failed = new Side();
-    private final List<RequestFlow> servedAfterPassing = new ArrayList<>();
 
     private InexactTest(Directive directive, String variable, TextPattern pattern, NginxScope server) {
         this.directive = directive;
@@ -107,19 +110,23 @@ final class InexactTest {
         } else if (end.status() >= 400 && draft.flow().files.isEmpty()) {
             side.guards.add(end.directive());
         } else {
-            side.serves = true;
             Stream.of("access", "auth", "rate-limit", "concurrency-limit", "response-rate")
                     .map(draft.route()::get)
                     .filter(Objects::nonNull)
                     .forEach(side.guards::add);
-            if (hasPassed) {
-                servedAfterPassing.add(draft.flow());
-            }
+            side.served.add(draft.flow());
         }
     }
 
     private void resolve(Translation out) {
-        boolean sendsToLogin = passed.serves && !failed.serves && failed.redirectsTemporarily;
+        if (variable.startsWith("http_") && testsPresence() && !mayMiss && passed.isStricterThan(failed)) {
+            // Since 1.23, nginx joins the copies of a header, so two that are empty or 0 pass. A route cannot count
+            // them.
+            RequestCheck blank = Objects.requireNonNull(failingCopy());
+            failed.served.forEach(flow -> flow.deny(blank));
+            out.differs(directive, "a request gets 403 if it has the header, but with a value that fails this test");
+        }
+        boolean sendsToLogin = passed.serves() && !failed.serves() && failed.redirectsTemporarily;
         boolean escapesByFailing = mayMiss && passed.isStricterThan(failed);
         if (!escapesByFailing && !sendsToLogin && !failed.isStricterThan(passed)) {
             return;
@@ -130,9 +137,13 @@ final class InexactTest {
                     directive,
                     "a guard depends on this test, and " + difference() + "; check that its routes deny enough");
         } else {
-            servedAfterPassing.forEach(flow -> flow.deny(failingCopy));
+            passed.served.forEach(flow -> flow.deny(failingCopy));
             out.differs(directive, "a request gets 403 if only some copies of the header pass this test");
         }
+    }
+
+    private boolean testsPresence() {
+        return pattern.equals(TextPattern.NOT_EMPTY) || pattern.equals(TextPattern.TRUE);
     }
 
     private String difference() {
@@ -150,7 +161,7 @@ final class InexactTest {
     private @Nullable RequestCheck failingCopy() {
         String name = NginxVariables.headerName(variable.substring("http_".length()));
         TextPattern opposite = null;
-        if (pattern.equals(TextPattern.NOT_EMPTY) || pattern.equals(TextPattern.TRUE)) {
+        if (testsPresence()) {
             opposite = TextPattern.regex(pattern.accepts("0") ? "^$" : "^0?$", false);
         } else if (pattern.kind() == TextPattern.Kind.EQUALS
                 && name.matches(PUBLIC_HEADERS)

@@ -42,6 +42,9 @@ class NginxComparisonIT {
                     "backends always get X-Forwarded-For",
                     it -> it.aspect().matches("request x-(forwarded-.*|request-id)")),
             new Reported(
+                    "with a value that fails this test",
+                    it -> it.millrace().equals("403") && it.request().headers().contains("X-Flag: 0")),
+            new Reported(
                     "adds no Server header",
                     it -> it.aspect().equals("response server") && it.millrace().isEmpty()),
             new Reported(
@@ -498,6 +501,7 @@ class NginxComparisonIT {
                 location ~ ^/x.*$ { proxy_pass http://a; }
                 location ~ ^/y\\S+$ { proxy_pass http://a; }
                 location /agent { if ($http_x_agent = "") { return 403; } proxy_pass http://a; }
+                location /flag { if ($http_x_flag) { return 403; } proxy_pass http://a; }
                 location /origin { if ($http_origin != https://a.test) { return 403; } proxy_pass http://a; }
                 location / { deny all; }
                 """,
@@ -510,6 +514,8 @@ class NginxComparisonIT {
                         get("/x").withMethod("get"),
                         get("/x" + "a".repeat(9000)),
                         get("/x").withHeader("Want-Header: X-Accel-Expires: 5"),
+                        get("/flag"),
+                        get("/flag").withHeader("X-Flag: 0").withHeader("X-Flag: 0"),
                         get("/agent"),
                         get("/agent").withHeader("X-Agent: a"),
                         get("/agent").withHeader("X-Agent:").withHeader("X-Agent: a"),
