@@ -7,6 +7,7 @@ import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
@@ -32,10 +33,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that need longer than the idle timeout for what the kernel has buffered, so that the node writes nothing. */
 @Tag("lab")
+@ExtendWith(CleanState.class)
 final class SlowDownloadIT {
 
     private static final String LARGE = "x".repeat(8 << 20);
