@@ -5,13 +5,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -53,7 +52,7 @@ final class ProcessTree {
     static boolean kill(Process process, String cookie) {
         boolean emptyBefore = false;
         for (int look = 0; look < MAX_LOOKS; look++) {
-            Set<ProcessHandle> found = alive(process, cookie);
+            List<ProcessHandle> found = alive(process, cookie);
             // A process shows no environment during its exec, so one empty look is not enough.
             if (found.isEmpty() && emptyBefore) {
                 return true;
@@ -65,8 +64,9 @@ final class ProcessTree {
         return false;
     }
 
-    private static Set<ProcessHandle> alive(Process process, String cookie) {
-        Set<ProcessHandle> found = new HashSet<>();
+    /** Parents come before their children: a script that outlives its child would run its next command. */
+    private static List<ProcessHandle> alive(Process process, String cookie) {
+        Set<ProcessHandle> found = new LinkedHashSet<>();
         if (process.isAlive()) {
             found.add(process.toHandle());
         }
@@ -74,29 +74,31 @@ final class ProcessTree {
         if (entries == null || entries.length == 0) {
             // No /proc here, or no descriptor left to read it: those found by their parents must do.
             process.descendants().forEach(found::add);
-            return found;
+            return List.copyOf(found);
         }
-        Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
+        Map<ProcessHandle, ProcessHandle> parents = new HashMap<>();
         Stream.of(entries)
                 .filter(ProcessTree::isNumber)
                 .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
                 .forEach(handle -> {
-                    handle.parent()
-                            .ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
-                                    .add(handle));
+                    handle.parent().ifPresent(parent -> parents.put(handle, parent));
                     if (carries(Long.toString(handle.pid()), cookie)) {
                         found.add(handle);
                     }
                 });
-        Deque<ProcessHandle> parents = new ArrayDeque<>(List.of(process.toHandle()));
-        while (!parents.isEmpty()) {
-            List<ProcessHandle> next = children.remove(parents.remove());
-            if (next != null) {
-                found.addAll(next);
-                parents.addAll(next);
-            }
-        }
-        return found;
+        parents.keySet().stream()
+                .filter(handle -> ancestors(handle, parents).anyMatch(process.toHandle()::equals))
+                .forEach(found::add);
+        return found.stream()
+                .sorted(Comparator.comparingLong(
+                        handle -> ancestors(handle, parents).count()))
+                .toList();
+    }
+
+    /** Bounded, because /proc is not read atomically and a reused process ID could form a cycle. */
+    private static Stream<ProcessHandle> ancestors(ProcessHandle handle, Map<ProcessHandle, ProcessHandle> parents) {
+        return Stream.iterate(parents.get(handle), Objects::nonNull, parents::get)
+                .limit(parents.size());
     }
 
     private static boolean isNumber(String name) {

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandRunnerIT {
 
@@ -159,6 +161,21 @@ class CommandRunnerIT {
         assertThat(ending()).isEqualTo(new Ending.Killed());
         assertThat(finished).doesNotExist();
         assertThat(Script.processesWith(mark)).isZero();
+    }
+
+    /** The shells are descendants of the program, orphans, or descendants without its environment. */
+    @ParameterizedTest
+    @ValueSource(strings = {"%s &", "(%s &);", "env -i %s &"})
+    void aKilledScriptDoesNotRunItsNextCommand(String launch) {
+        Path continued = directory.resolve("continued");
+        String step = Script.in(directory, "step", "/bin/sleep " + mark, ": > " + continued);
+        Run run = start(launch.formatted(step).repeat(40) + step + "; : > " + continued);
+        Await.until("every shell waiting for its child", () -> Script.processesWith(mark) == 41);
+
+        run.kill();
+
+        assertThat(ending()).isEqualTo(new Ending.Killed());
+        assertThat(continued).doesNotExist();
     }
 
     @Test

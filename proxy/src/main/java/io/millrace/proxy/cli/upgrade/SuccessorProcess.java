@@ -173,8 +173,10 @@ final class SuccessorProcess implements TransferSink {
 
     /** Threading: any thread. */
     void kill() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        List<ProcessHandle> descendants = process.descendants().toList();
+        // The parent first: a launcher script that outlives its child would run its next command.
         process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Kills it and waits until it can take no more clients. */
