@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -28,6 +29,11 @@ public final class CommandRunner {
     /** Idle threads go after 10 s, so that a runner that is not used costs no thread. */
     private static final long IDLE_SECONDS = 10;
 
+    /** How long the JVM's exit waits for a stopped runner to kill its programs. */
+    private static final long EXIT_WAIT_SECONDS = 5;
+
+    private final Thread exitHook = new Thread(this::awaitKills, "millrace-command-exit");
+    private final AtomicBoolean stopped = new AtomicBoolean();
     private final ThreadPoolExecutor threads;
     private final Set<OneRun> live = ConcurrentHashMap.newKeySet();
     private final LongAdder refused = new LongAdder();
@@ -40,12 +46,18 @@ public final class CommandRunner {
      */
     public CommandRunner(String name, int atOnce, int waiting) {
         AtomicInteger number = new AtomicInteger();
-        threads = new ThreadPoolExecutor(
-                atOnce, atOnce, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waiting), task -> {
-                    Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        threads =
+                new ThreadPoolExecutor(
+                        atOnce, atOnce, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waiting), task -> {
+                            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
+                            thread.setDaemon(true);
+                            return thread;
+                        }) {
+                    @Override
+                    protected void terminated() {
+                        removeExitHook();
+                    }
+                };
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -88,10 +100,46 @@ public final class CommandRunner {
         return killed.sum();
     }
 
-    /** Kills all that runs or waits, and refuses all that comes. Returns at once; a second call does nothing. */
+    /**
+     * Kills all that runs or waits, and refuses all that comes. Returns at once; a second call does nothing.
+     *
+     * <p>Daemon threads do the killing, so the JVM's exit waits for them. In a shutdown hook, this call waits instead.
+     */
     public void stop() {
+        if (stopped.getAndSet(true)) {
+            return;
+        }
+        boolean hooked = addExitHook();
         threads.shutdown();
         live.forEach(OneRun::kill);
+        if (!hooked) {
+            awaitKills();
+        }
+    }
+
+    private boolean addExitHook() {
+        try {
+            Runtime.getRuntime().addShutdownHook(exitHook);
+            return true;
+        } catch (IllegalStateException exiting) {
+            return false;
+        }
+    }
+
+    private void removeExitHook() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(exitHook);
+        } catch (IllegalStateException exiting) {
+            // The hook ends by itself now.
+        }
+    }
+
+    private void awaitKills() {
+        try {
+            threads.awaitTermination(EXIT_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     void ended(OneRun run) {

@@ -64,7 +64,10 @@ final class ProcessTree {
         return false;
     }
 
-    /** Parents come before their children: a script that outlives its child would run its next command. */
+    /**
+     * Parents come before their children, and a pipeline's readers before its writers: a script that outlives the
+     * process it waits for would run its next command.
+     */
     private static List<ProcessHandle> alive(Process process, String cookie) {
         Set<ProcessHandle> found = new LinkedHashSet<>();
         if (process.isAlive()) {
@@ -89,10 +92,12 @@ final class ProcessTree {
         parents.keySet().stream()
                 .filter(handle -> ancestors(handle, parents).anyMatch(process.toHandle()::equals))
                 .forEach(found::add);
-        return found.stream()
-                .sorted(Comparator.comparingLong(
-                        handle -> ancestors(handle, parents).count()))
-                .toList();
+        Comparator<ProcessHandle> byDepth =
+                Comparator.comparingLong(handle -> ancestors(handle, parents).count());
+        // Unsigned, because process IDs wrap around.
+        Comparator<ProcessHandle> byStart =
+                Comparator.comparing(handle -> handle.pid() - process.pid(), Long::compareUnsigned);
+        return found.stream().sorted(byDepth.thenComparing(byStart.reversed())).toList();
     }
 
     /** Bounded, because /proc is not read atomically and a reused process ID could form a cycle. */

@@ -179,6 +179,18 @@ class CommandRunnerIT {
     }
 
     @Test
+    void theReaderOfAKilledPipelineDoesNotRunItsNextCommand() {
+        Path continued = directory.resolve("continued");
+        Run run = start(("sleep " + mark + " | { read line; : > " + continued + "; } & ").repeat(40) + "sleep " + mark);
+        Await.until("every pipeline", () -> Script.processesWith(mark) == 41);
+
+        run.kill();
+
+        assertThat(ending()).isEqualTo(new Ending.Killed());
+        assertThat(continued).doesNotExist();
+    }
+
+    @Test
     void aProgramThatIgnoresTheWishToEndIsKilled() {
         Run run = start("trap '' TERM INT HUP; sleep " + mark);
         Await.until("its child", () -> Script.processesWith(mark) == 1);
