@@ -155,7 +155,8 @@ final class CacheOutageIT {
             Held late = site.nextHeld();
             late.connection().send(Answers.ok("new", FRESH));
             Await.until("the late response", () -> text(site, "/").equals("new"));
-            assertThat(site.requests).hasSize(2);
+            // A poll before the body is stored may reach the backend, which holds it. So only the late one can hit.
+            assertThat(status(site.get("/"))).isEqualTo("hit");
         }
     }
 
