@@ -103,6 +103,8 @@ final class UpgradeRounds {
 
                 // This closes the node's pooled connections, of which it had none at the start.
                 nginx.stop();
+                // The first count includes the health check's spare socket, which a refused check closes.
+                nginx.start();
                 Await.until(
                         Duration.ofSeconds(30),
                         () -> "as many file descriptors as in " + before + ", but " + descriptors(),
