@@ -142,7 +142,8 @@ final class Fill implements Fetch.Listener {
         }
         storage.open(fetch.head(), refreshed);
         Timing usual = timing(refreshed);
-        boolean covered = storage.fallback() != null;
+        // Another worker may just have replaced and freed it. The newer response then covers an error.
+        boolean covered = refreshed != null && refreshed.coversError(config, worker.nowNanos());
         if (covered) {
             fetch.skipConnectRetry();
             worker.setDeadline(patience, usual.patienceNanos());

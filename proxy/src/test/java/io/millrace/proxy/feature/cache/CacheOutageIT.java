@@ -153,6 +153,7 @@ final class CacheOutageIT {
             assertThat(status(site.get("/"))).isEqualTo("fwd=stale; detail=stale-if-error");
             assertThat(status(site.get("/"))).isEqualTo("hit; detail=stale-if-error");
             Held late = site.nextHeld();
+            assertThat(site.requests).hasSize(2);
             late.connection().send(Answers.ok("new", FRESH));
             Await.until("the late response", () -> text(site, "/").equals("new"));
             // A poll before the body is stored may reach the backend, which holds it. So only the late one can hit.
