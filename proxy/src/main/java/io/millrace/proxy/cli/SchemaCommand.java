@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.config.ConfigSpec;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -16,7 +17,7 @@ final class SchemaCommand implements Runnable {
 
     @Override
     public void run() {
-        spec.commandLine().getOut().print(ConfigSchema.json());
+        spec.commandLine().getOut().print(ConfigSchema.json(ConfigSpec.ROOT));
         spec.commandLine().getOut().flush();
     }
 }

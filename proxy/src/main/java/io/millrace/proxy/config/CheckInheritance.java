@@ -22,15 +22,6 @@ public record CheckInheritance(@Nullable PoolTlsConfig tls, UpstreamProtocol pro
     /** The status with which TLS servers respond to clear text. A check that expects it is meant to stay in clear text. */
     private static final int BAD_REQUEST = 400;
 
-    /** Null where the pool has nothing to inherit, or the check turns TLS off. */
-    static @Nullable CheckInheritance of(Values check, UpstreamConfig pool) {
-        boolean tlsOff = check.says(ProbeSpec.TLS) && !check.of(ProbeSpec.TLS);
-        if (tlsOff || (pool.tls() == null && pool.protocol() != UpstreamProtocol.H2)) {
-            return null;
-        }
-        return new CheckInheritance(
-                pool.tls(), pool.protocol(), check.says(ProbeSpec.VERIFY) || check.says(ProbeSpec.CA_FILE));
-    }
 
     /**
      * {@code probe} with everything from the pool that it does not set itself.

@@ -78,7 +78,7 @@ public final class ConfigReader {
     }
 
     private static Result read(Reading reading, String text, ConfigText kept) {
-        Node root = YamlTree.parseOrNull(text, reading);
+        Node root = YamlTree.parseOrNull(text, ConfigSpec.ROOT, reading);
         Values values = root == null ? null : ConfigSpec.read(root, reading);
         if (values != null) {
             ConfigSpec.checkRequired(values, Spot.of(root, ""), reading);
@@ -92,7 +92,7 @@ public final class ConfigReader {
         }
         return values == null
                 ? new Invalid(reading.problems())
-                : new Invalid(reading.problems(), NamedFiles.of(values), LogSpec.build(values.of(ConfigSpec.LOG)));
+                : new Invalid(reading.problems(), TlsSpec.namedFiles(values), LogSpec.build(values.of(ConfigSpec.LOG)));
     }
 
     public static String textOrNull(byte[] bytes, Reading reading) {

@@ -20,8 +20,8 @@ public final class ConfigSchema {
     private ConfigSchema() {}
 
     /** The whole schema as indented JSON with a line break at its end. */
-    public static String json() {
-        Map<String, Object> schema = ConfigSpec.ROOT.schema();
+    public static String json(Section root) {
+        Map<String, Object> schema = root.schema();
         schema.put("patternProperties", Map.of("^" + Section.EXTENSION_PREFIX, true));
         return Printer.print(schema);
     }

@@ -28,10 +28,6 @@ public final class ConfigSpec {
     static final int MAX_CONNECTIONS = 10_000_000;
 
     private static final List<FeatureSpec> FEATURES = Extensions.of(FeatureSpec.class);
-    static final List<Key<?>> LARGE = FEATURES.stream()
-            .<Key<?>>map(FeatureSpec::largeKey)
-            .filter(Objects::nonNull)
-            .toList();
     private static final List<Key<?>> STANDALONE = FEATURES.stream()
             .<Key<?>>map(FeatureSpec::standaloneKey)
             .filter(Objects::nonNull)
@@ -67,7 +63,7 @@ public final class ConfigSpec {
 
     static final Key<Values> RELOAD = Key.section("reload", ReloadSpec.SECTION, "How a changed file is applied");
 
-    static final Section ROOT = new Section(
+    public static final Section ROOT = new Section(
             Section.join(
                     List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, ALARMS, CLUSTER, RELOAD),
                     FeatureSpec.Place.TOP_LEVEL,
@@ -90,7 +86,7 @@ public final class ConfigSpec {
 
     /** Reads a document; null if it is not a mapping. */
     static Values read(Node root, Reading reading) {
-        reading.networks().declare(root, reading);
+        NamedNetworks.of(reading).declare(root, reading);
         return ROOT.read(root, "", reading);
     }
 
@@ -140,7 +136,7 @@ public final class ConfigSpec {
         List<ListenerConfig> listeners = root.items(LISTENERS).stream()
                 .map(l -> ListenerSpec.build(root, l.value()))
                 .toList();
-        RouteWarnings.check(listeners, root.items(LISTENERS), reading);
+        RouteWarnings.check(listeners, root.items(LISTENERS).stream().map(l -> l.value().items(ListenerSpec.ROUTES)).toList(), reading);
         Set<String> forRequests = listeners.stream()
                 .filter(listener -> listener.protocol().speaksHttp())
                 .flatMap(listener -> listener.pools().stream())

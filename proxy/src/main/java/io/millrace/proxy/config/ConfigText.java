@@ -103,7 +103,7 @@ public final class ConfigText {
 
     private Map<String, Object> tree(Function<Node, Object> mask) {
         Reading reading = new Reading(file, environment);
-        Node root = YamlTree.parseOrNull(ConfigReader.textOrNull(bytes, reading), reading);
+        Node root = YamlTree.parseOrNull(ConfigReader.textOrNull(bytes, reading), ConfigSpec.ROOT, reading);
         ConfigSpec.read(root, reading);
         List<NodeTuple> entries = ((MappingNode) root).getValue();
         return shown(

@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -9,4 +10,10 @@ import org.jspecify.annotations.NullMarked;
  * constructor and static fields must not use those sections.
  */
 @NullMarked
-public interface Extension {}
+public interface Extension {
+
+    /** Advice for users of HAProxy and nginx, as lines of the table in {@link ForeignHabits}. */
+    default List<String> habits() {
+        return List.of();
+    }
+}

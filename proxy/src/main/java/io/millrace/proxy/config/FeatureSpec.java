@@ -13,6 +13,9 @@ public interface FeatureSpec extends Extension {
     /** A core section that features can add keys to. */
     enum Place {
         TOP_LEVEL,
+        LISTENER,
+        /** The {@code tls} section of a listener. */
+        TLS,
         POOL,
         ZONE,
         ENDPOINT

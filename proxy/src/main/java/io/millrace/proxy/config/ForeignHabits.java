@@ -94,7 +94,7 @@ final class ForeignHabits {
             """;
 
     static final List<Habit> ALL = Stream.concat(
-                    CORE.lines(), PolicySpec.TYPES.stream().flatMap(type -> type.habits().stream()))
+                    CORE.lines(), Extensions.of(Extension.class).stream().flatMap(type -> type.habits().stream()))
             .map(line -> line.split(" : ", 3))
             .map(columns -> new Habit(columns[0], Pattern.compile(columns[1]), columns[2]))
             .toList();

@@ -150,7 +150,7 @@ public final class HealthCheckSpec {
                         check.of(SOURCE),
                         proxyHeader(check, ofPool.proxyProtocol()),
                         check.of(ProbeSpec.CA_FILE),
-                        CheckInheritance.of(check, ofPool));
+                        inheritanceOrNull(check, ofPool));
     }
 
     /** Another port or address than the endpoint's own is mostly one that only probes know. */
@@ -182,5 +182,15 @@ public final class HealthCheckSpec {
                 check.of(JITTER),
                 fast.compareTo(interval) > 0 ? interval : fast,
                 longest.compareTo(interval) < 0 ? interval : longest);
+    }
+
+    /** Null where the pool has nothing to inherit, or the check turns TLS off. */
+    private static CheckInheritance inheritanceOrNull(Values check, UpstreamConfig pool) {
+        boolean tlsOff = check.says(ProbeSpec.TLS) && !check.of(ProbeSpec.TLS);
+        if (tlsOff || (pool.tls() == null && pool.protocol() != UpstreamProtocol.H2)) {
+            return null;
+        }
+        return new CheckInheritance(
+                pool.tls(), pool.protocol(), check.says(ProbeSpec.VERIFY) || check.says(ProbeSpec.CA_FILE));
     }
 }

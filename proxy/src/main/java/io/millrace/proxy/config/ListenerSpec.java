@@ -61,7 +61,7 @@ public final class ListenerSpec {
             "false",
             "Respond 400 if Host differs from the host and port of an absolute request target (http only)");
 
-    static final Key<Values> TLS = Key.optional(
+    public static final Key<Values> TLS = Key.optional(
             "tls",
             TlsSpec.SECTION,
             "none",
@@ -89,8 +89,7 @@ public final class ListenerSpec {
     static final List<Key<?>> CONNECTIONS_ONLY =
             List.of(MAX_CONNECTIONS, WHEN_FULL, LIMITS, PROXY_PROTOCOL, TcpKeepaliveSpec.OF_LISTENER);
 
-    static final Section SECTION = new Section(
-            PolicySpec.withListenerKeys(
+    static final Section SECTION = new Section(Section.join(PolicySpec.withListenerKeys(
                     NAME,
                     BIND,
                     PROTOCOL,
@@ -114,7 +113,7 @@ public final class ListenerSpec {
                     UDP,
                     UnixSocketSpec.SOCKET,
                     ACCESS_LOG,
-                    BandwidthGroupSpec.OF_LISTENER),
+                    BandwidthGroupSpec.OF_LISTENER), FeatureSpec.Place.LISTENER, List.of()),
             Map.of("allOf", rules()));
 
     private ListenerSpec() {}
@@ -174,7 +173,7 @@ public final class ListenerSpec {
                 HttpSpec.limits(listener.of(LIMITS)),
                 HttpSpec.forwarded(listener.of(FORWARDED)),
                 listener.of(UNDERSCORE_NAMES),
-                TlsSpec.buildOrNull(listener.of(TLS), AcmeNamesType.build(listener)),
+                TlsSpec.buildOrNull(listener.of(TLS), listener),
                 Http2Spec.build(listener.of(HTTP2), protocol),
                 ProxyProtocolSpec.buildOrNull(listener.of(PROXY_PROTOCOL)),
                 UdpSpec.build(listener.of(UDP)),

@@ -38,7 +38,7 @@ final class ListenerTlsChecks {
         if (tls == null) {
             return;
         }
-        if (!tls.says(TlsSpec.CERTIFICATES) && tls.of(AcmeNamesType.KEY) == null) {
+        if (!tls.says(TlsSpec.CERTIFICATES) && TlsSpec.source(tls).isEmpty()) {
             reading.refuse(listener.value().located(ListenerSpec.TLS).spot(), Section.missing(TlsSpec.CERTIFICATES));
         }
         if (protocol == Protocol.TLS && tls.of(TlsSpec.HSTS) != null) {

@@ -17,7 +17,7 @@ public record LogConfig(Level level, Format format) {
 
         /** Parses a level as the file spells it. Errors: {@link IllegalArgumentException} with the choices. */
         public static Level parse(String text) {
-            return LogSpec.parse(LogSpec.LEVELS, text);
+            return LogConfig.parse(Level.class, text);
         }
     }
 
@@ -28,7 +28,15 @@ public record LogConfig(Level level, Format format) {
 
         /** Parses a format as the file spells it. Errors: {@link IllegalArgumentException} with the choices. */
         public static Format parse(String text) {
-            return LogSpec.parse(LogSpec.FORMATS, text);
+            return LogConfig.parse(Format.class, text);
+        }
+    }
+
+    private static <T extends Enum<T>> T parse(Class<T> type, String text) {
+        try {
+            return Scalars.oneOf(type).parse().value(text);
+        } catch (Refused refused) {
+            throw new IllegalArgumentException(refused.message(text), refused);
         }
     }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The keys of {@code log}. */
 @NullMarked
 final class LogSpec {
-    static final ScalarType<Level> LEVELS = Scalars.oneOf(Level.class);
-    static final ScalarType<Format> FORMATS = Scalars.oneOf(Format.class);
+    private static final ScalarType<Level> LEVELS = Scalars.oneOf(Level.class);
+    private static final ScalarType<Format> FORMATS = Scalars.oneOf(Format.class);
 
     private static final Key<Level> LEVEL =
             Key.withDefault("level", LEVELS, "info", "Least severe level that is logged; --log-level overrides it");
@@ -32,11 +32,4 @@ final class LogSpec {
                         requireNonNullElse(log.of(FORMAT), LogConfig.DEFAULT.format()));
     }
 
-    static <T> T parse(ScalarType<T> type, String text) {
-        try {
-            return type.parse().value(text);
-        } catch (Refused refused) {
-            throw new IllegalArgumentException(refused.message(text), refused);
-        }
-    }
 }

@@ -27,7 +27,7 @@ public final class MatchSpec {
     private static final String HOST_EXPECTED = "a host such as api.example.com or *.example.com, without port";
     private static final String PATH_EXPECTED = "a path such as /v1 (and what is below it) or =/login (nothing else)";
 
-    static final Key<List<Located<String>>> HOST = Key.optional(
+    public static final Key<List<Located<String>>> HOST = Key.optional(
             "host",
             oneOrMore(
                     "hosts",

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -44,6 +45,10 @@ public final class NamedNetworks {
     private final Map<Spot, String> uses = new HashMap<>();
     private int expandedBlocks;
     private boolean declaring;
+
+    public static NamedNetworks of(Reading reading) {
+        return reading.state(NamedNetworks.class, NamedNetworks::new);
+    }
 
     private static String unreserved(String name) throws Refused {
         if (name.equalsIgnoreCase("any") || name.equalsIgnoreCase("anyone")) {
@@ -92,8 +97,8 @@ public final class NamedNetworks {
                 reading.refuse(spot, new Refused("duplicate network", "once; first on line " + before.line()), name);
             }
             List<Located<Cidr>> blocks = BLOCKS.read(entry.getValueNode(), path + "." + name, reading);
-            List<Located<Cidr>> valid = blocks == null ? List.of() : CrossChecks.present(blocks);
-            blocksByName.put(name, valid.stream().map(Located::value).distinct().toList());
+            List<Located<Cidr>> items = blocks == null ? List.of() : blocks;
+            blocksByName.put(name, items.stream().map(Located::value).filter(Objects::nonNull).distinct().toList());
         }
     }
 

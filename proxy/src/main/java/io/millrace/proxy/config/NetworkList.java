@@ -47,21 +47,21 @@ public record NetworkList<T>(String itemName, ScalarType<T> literal, Function<Ci
 
     @Override
     public @Nullable List<Located<T>> read(Node node, String path, Reading reading) {
-        List<Located<Item<T>>> items = written(reading.networks()).read(node, path, reading);
+        List<Located<Item<T>>> items = written(NamedNetworks.of(reading)).read(node, path, reading);
         if (items == null) {
             return null;
         }
         List<Located<T>> values = new ArrayList<>(items.size());
         // Networks may share blocks. Only a block that is written twice is left for the owner of the list to refuse.
         Set<T> listed = new HashSet<>();
-        CrossChecks.present(items).stream().map(item -> item.value().literal()).forEach(listed::add);
+        items.stream().filter(item -> item.value() != null).forEach(item -> listed.add(item.value().literal()));
         for (Located<Item<T>> item : items) {
             String network = item.value() == null ? null : item.value().network();
             if (network == null) {
                 values.add(
                         new Located<>(item.value() == null ? null : item.value().literal(), item.spot()));
             } else {
-                reading.networks().use(network, item.spot(), reading).stream()
+                NamedNetworks.of(reading).use(network, item.spot(), reading).stream()
                         .map(ofBlock)
                         .filter(listed::add)
                         .forEach(value -> values.add(new Located<>(value, item.spot())));

@@ -90,8 +90,4 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
         return true;
     }
 
-    /** Advice for users of HAProxy and nginx, as lines of the table in {@link ForeignHabits}. */
-    default List<String> habits() {
-        return List.of();
-    }
 }

@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
@@ -34,7 +35,7 @@ public final class Reading {
     private final List<ConfigProblem> warnings = new ArrayList<>();
     private final Map<Spot, String> schemes = new HashMap<>();
     private final Map<Path, byte[]> pages = new HashMap<>();
-    private final NamedNetworks networks = new NamedNetworks();
+    private final Map<Class<?>, Object> states = new HashMap<>();
     private final Variables variables;
     private int leftOut;
     private int values;
@@ -46,7 +47,7 @@ public final class Reading {
     }
 
     /** The text of a scalar with its variables expanded; null after reporting a variable that has no value. */
-    String expandOrNull(ScalarNode node, Variables.Scope scope, String path) {
+    public String expandOrNull(ScalarNode node, Variables.Scope scope, String path) {
         try {
             String text = variables.expand(node.getValue(), scope);
             if (!text.equals(node.getValue())) {
@@ -77,8 +78,9 @@ public final class Reading {
         return folder == null ? Path.of(name) : folder.resolve(name);
     }
 
-    public NamedNetworks networks() {
-        return networks;
+    /** What a value type remembers while this file is read. It is created on first use. */
+    public <T> T state(Class<T> type, Supplier<T> initial) {
+        return type.cast(states.computeIfAbsent(type, unused -> initial.get()));
     }
 
     /** The error pages read so far. Thousands of routes may name the same file. */

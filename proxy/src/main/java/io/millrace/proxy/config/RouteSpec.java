@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The keys of a route, and those of a listener that say how its routes match. */
-final class RouteSpec {
+public final class RouteSpec {
     static final Key<RouteOrder> ORDER = Key.withDefault(
             "route-order",
             Scalars.oneOf(RouteOrder.class),
@@ -19,7 +19,7 @@ final class RouteSpec {
             "The path that match and rewrite see: without dot segments and needless escapes (normalized), as sent"
                     + " (raw), or decoded as in nginx (http only)");
 
-    static final Key<Values> MATCH = Key.section(
+    public static final Key<Values> MATCH = Key.section(
             "match",
             MatchSpec.SECTION,
             "Conditions that a request must meet; for tls, only source and the server name as host. Omit to"

@@ -47,11 +47,11 @@ final class RouteWarnings {
         entries.forEach((host, ofHost) -> byHost.put(host, new RoutePrecedence(ofHost, routes, budget)));
     }
 
-    /** {@code listeners} were built from {@code written}. */
-    static void check(List<ListenerConfig> listeners, List<Located<Values>> written, Reading reading) {
+    /** {@code listeners} were built from {@code written}, which has the routes of each. */
+    static void check(List<ListenerConfig> listeners, List<List<Located<Values>>> written, Reading reading) {
         ComparisonBudget budget = new ComparisonBudget();
         for (int i = 0; i < listeners.size(); i++) {
-            List<Located<Values>> routes = written.get(i).value().items(ListenerSpec.ROUTES);
+            List<Located<Values>> routes = written.get(i);
             List<RouteConfig> built = listeners.get(i).routes();
             if (routes.isEmpty()) {
                 continue;

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * TLS that ends at a listener.
  *
- * @param certificates none only with {@code acme}; the first is for clients that ask for no name, or for an unknown one
+ * @param certificates none only with {@code managed}; the first is for clients that ask for no name, or for an unknown one
  * @param alpn what is spoken inside, the preferred first; empty for whatever it is, and for https
  * @param handshakeTimeout first byte of a connection to the end of its handshake
  * @param maxHandshakes in progress at the same time on the listener
@@ -24,7 +24,7 @@ public record TlsConfig(
         TicketConfig tickets,
         ClientAuthConfig clientAuth,
         HstsConfig hsts,
-        AcmeNames acme) {
+        ManagedNames managed) {
     public TlsConfig {
         certificates = List.copyOf(certificates);
         alpn = List.copyOf(alpn);
@@ -51,6 +51,6 @@ public record TlsConfig(
                 tickets,
                 clientAuth,
                 hsts,
-                AcmeNames.NONE);
+                ManagedNames.NONE);
     }
 }

@@ -1,12 +1,16 @@
 package io.millrace.proxy.config;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The keys of {@code tls} of a listener. */
-final class TlsSpec {
+public final class TlsSpec {
     private static final int MAX_CERTIFICATES = 1000;
     private static final int MAX_PROTOCOLS = 16;
 
@@ -25,7 +29,7 @@ final class TlsSpec {
     private static final Section CERTIFICATE_FILES =
             new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, OCSP));
 
-    static final Key<List<Located<Values>>> CERTIFICATES = Key.optional(
+    public static final Key<List<Located<Values>>> CERTIFICATES = Key.optional(
             "certificates",
             ListType.of("certificates", new ShortForm<>(CERTIFICATE_FILES, CERTIFICATE), 1, MAX_CERTIFICATES),
             "required without acme",
@@ -108,10 +112,9 @@ final class TlsSpec {
             "off",
             "Send Strict-Transport-Security, so that browsers use only HTTPS (https only)");
 
-    static final Section SECTION = new Section(
-            List.of(
-                    CERTIFICATES,
-                    AcmeNamesType.KEY,
+    private static final List<ManagedNames.Source> SOURCES = Extensions.of(ManagedNames.Source.class);
+
+    static final Section SECTION = new Section(Section.join(List.of(CERTIFICATES), FeatureSpec.Place.TLS, List.of(
                     UNKNOWN_NAMES,
                     PROFILE,
                     ALPN,
@@ -119,17 +122,15 @@ final class TlsSpec {
                     MAX_HANDSHAKES,
                     TICKETS,
                     CLIENT_AUTH,
-                    HSTS),
+                 HSTS)),
             Map.of(
                     "anyOf",
-                    List.of(
-                            Map.of("required", List.of(CERTIFICATES.name())),
-                            Map.of("required", List.of(AcmeNamesType.KEY.name())))));
+                    Stream.concat(Stream.of(CERTIFICATES), SOURCES.stream().map(ManagedNames.Source::certificateKey)).map(key -> Map.of("required", List.of(key.name()))).toList()));
 
     private TlsSpec() {}
 
     /** Null where TLS does not end. */
-    static TlsConfig buildOrNull(Values tls, AcmeNames acme) {
+    static TlsConfig buildOrNull(Values tls, Values listener) {
         return tls == null
                 ? null
                 : new TlsConfig(
@@ -144,7 +145,12 @@ final class TlsSpec {
                         ticketsOrNull(tls.of(TICKETS)),
                         clientAuthOrNull(tls.of(CLIENT_AUTH)),
                         hstsOrNull(tls.of(HSTS)),
-                        acme);
+                   source(tls).map(source -> source.managedNames(listener)).orElse(ManagedNames.NONE));
+    }
+
+    /** The feature that supplies a listener's certificates. */
+    static Optional<ManagedNames.Source> source(Values tls) {
+        return SOURCES.stream().filter(source -> tls.of(source.certificateKey()) != null).findFirst();
     }
 
     /** What {@code alpn} says, here or of a pool. */
@@ -193,5 +199,29 @@ final class TlsSpec {
 
     private static HstsConfig hstsOrNull(Values hsts) {
         return hsts == null ? null : new HstsConfig(hsts.of(MAX_AGE), hsts.of(INCLUDE_SUBDOMAINS), hsts.of(PRELOAD));
+    }
+
+    static NamedFiles namedFiles(Values root) {
+        List<CertificateFiles> certificates = new ArrayList<>();
+        List<NamedFiles.Authorities> authorities = new ArrayList<>();
+        for (Located<Values> listener : CrossChecks.present(root.items(ConfigSpec.LISTENERS))) {
+            Values tls = listener.value().of(ListenerSpec.TLS);
+            if (tls != null) {
+                certificates.addAll(certificates(tls));
+                authorities.add(authoritiesOrNull(tls));
+            }
+        }
+        for (Located<Values> pool : CrossChecks.present(root.items(ConfigSpec.POOLS))) {
+            Values tls = pool.value().of(UpstreamSpec.TLS);
+            if (tls != null) {
+                certificates.add(UpstreamSpec.certificateOrNull(tls));
+                authorities.add(
+                        tls.of(UpstreamSpec.CA) == null ? null : new NamedFiles.Authorities(tls.of(UpstreamSpec.CA), null));
+            }
+        }
+        certificates.add(AdminSpec.certificateOrNull(root.of(ConfigSpec.ADMIN)));
+        certificates.removeIf(Objects::isNull);
+        authorities.removeIf(Objects::isNull);
+        return new NamedFiles(certificates, authorities);
     }
 }

@@ -41,12 +41,11 @@ public final class YamlTree {
 
     private YamlTree() {}
 
-    /** The root node; null when there is none, in which case the reading knows why. */
-    static Node parseOrNull(String text, Reading reading) {
-        return parseOrNull(text, ConfigSpec.ROOT, reading);
-    }
 
-    /** The same for another kind of file. The message for an empty one names the keys of {@code expected}. */
+    /**
+     * The root node; null when there is none, in which case the reading knows why. The message for an empty file names
+     * the keys of {@code expected}.
+     */
     public static Node parseOrNull(String text, Section expected, Reading reading) {
         try {
             BoundedParser parser = parser(text);
@@ -83,7 +82,7 @@ public final class YamlTree {
 
     private static BoundedParser parser(String text) {
         // Only a large section can use more values, so a file without one stops early.
-        boolean large = ConfigSpec.LARGE.stream().anyMatch(key -> text.contains(key.name()));
+        boolean large = Extensions.of(FeatureSpec.class).stream().map(FeatureSpec::largeKey).anyMatch(key -> key != null && text.contains(key.name()));
         int maxNodes = large ? FileLimits.nodes() : Reading.MAX_VALUES;
         return new BoundedParser(new ParserImpl(SETTINGS, new BoundedText(text).stream), maxNodes);
     }

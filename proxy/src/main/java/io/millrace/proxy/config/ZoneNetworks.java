@@ -147,7 +147,7 @@ final class ZoneNetworks {
     }
 
     private String describe(Subnet subnet) {
-        String name = reading.networks().nameAt(subnet.spot());
+        String name = NamedNetworks.of(reading).nameAt(subnet.spot());
         return name == null ? subnet.text() : subnet.text() + " (" + name + ")";
     }
 }

@@ -60,7 +60,7 @@ final class Changes {
         if (listener.tls() != null) {
             extras.append(", certificates: ")
                     .append(listener.tls().certificates().size()
-                            + listener.tls().acme().names().size());
+                            + listener.tls().managed().names().size());
         }
         if (listener.proxyProtocol() != null) {
             extras.append(", behind PROXY headers");

@@ -3,6 +3,7 @@ package io.millrace.proxy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.testing.Certificates;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -154,7 +155,7 @@ final class MainTest {
     @Test
     void printsTheSchemaAndNothingElse() {
         assertThat(millrace("schema")).isEqualTo(0);
-        assertThat(out).hasToString(ConfigSchema.json());
+        assertThat(out).hasToString(ConfigSchema.json(ConfigSpec.ROOT));
     }
 
     @Test

@@ -81,7 +81,7 @@ final class ProxyCommandTest {
                 .extracting(listener ->
                         listener.protocol() + " " + listener.binds().get(0).getPort() + " " + listener.pools())
                 .containsExactly("HTTPS 443 [backends]", "HTTP 80 []");
-        assertThat(config.listeners().get(0).tls().acme().names()).containsExactly("example.com", "www.example.com");
+        assertThat(config.listeners().get(0).tls().managed().names()).containsExactly("example.com", "www.example.com");
         assertThat(err).hasToString("");
     }
 

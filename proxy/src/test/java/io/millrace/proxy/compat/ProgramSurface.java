@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.feature.drill.DrillPlanReader;
 import io.millrace.proxy.stats.metrics.PrometheusText;
@@ -64,7 +65,7 @@ final class ProgramSurface {
     /** Keys with their types and enum values, from the schema that the configuration reader generates. */
     static Surface configuration() throws IOException {
         Surface surface = new Surface();
-        describeSchema(JSON.readTree(ConfigSchema.json()), "$", /* input= */ true, surface);
+        describeSchema(JSON.readTree(ConfigSchema.json(ConfigSpec.ROOT)), "$", /* input= */ true, surface);
         return surface;
     }
 

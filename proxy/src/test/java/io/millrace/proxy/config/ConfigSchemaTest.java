@@ -25,13 +25,13 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 final class ConfigSchemaTest {
     private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(VersionFlag.V202012);
-    private static final JsonSchema SCHEMA = FACTORY.getSchema(ConfigSchema.json());
+    private static final JsonSchema SCHEMA = FACTORY.getSchema(ConfigSchema.json(ConfigSpec.ROOT));
 
     @Test
     void isAValidSchemaItself() {
         JsonSchema meta =
                 FACTORY.getSchema(SchemaLocation.of(JsonMetaSchema.getV202012().getIri()));
-        assertThat(meta.validate(ConfigSchema.json(), InputFormat.JSON)).isEmpty();
+        assertThat(meta.validate(ConfigSchema.json(ConfigSpec.ROOT), InputFormat.JSON)).isEmpty();
     }
 
     @ParameterizedTest
@@ -69,7 +69,7 @@ final class ConfigSchemaTest {
 
     @Test
     void isTheSameTextEveryTime() {
-        assertThat(ConfigSchema.json()).isEqualTo(ConfigSchema.json()).endsWith("}\n");
+        assertThat(ConfigSchema.json(ConfigSpec.ROOT)).isEqualTo(ConfigSchema.json(ConfigSpec.ROOT)).endsWith("}\n");
     }
 
     private static Set<ValidationMessage> refusals(String yaml) {

@@ -119,7 +119,7 @@ class NamedNetworksTest {
                 + "bandwidth-groups: [ { name: g, rate: 1.5 Gbit/s } ]\n";
         assertThat(valid(text).warnings()).isEmpty();
         assertThat(JsonSchemaFactory.getInstance(VersionFlag.V202012)
-                        .getSchema(ConfigSchema.json())
+                        .getSchema(ConfigSchema.json(ConfigSpec.ROOT))
                         .validate(text, InputFormat.YAML))
                 .isEmpty();
     }

@@ -105,7 +105,7 @@ final class OffKeysTest {
     private static Map<String, Key<?>> accepting(Section section, String path, Map<String, Key<?>> found) {
         for (Key<?> key : section.keys()) {
             Reading reading = new Reading("t.yaml", Map.of());
-            new Section(List.of(key)).read(YamlTree.parseOrNull(key.name() + ": off", reading), path, reading);
+            new Section(List.of(key)).read(YamlTree.parseOrNull(key.name() + ": off", ConfigSpec.ROOT, reading), path, reading);
             String inside = path.isEmpty() ? key.name() : path + "." + key.name();
             if (reading.clean() && reading.warnings().isEmpty()) {
                 found.put(inside, key);

@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 /** Files as people write them give the same configuration as the clean form, or an error with the fix. */
 final class SpellingsTest {
     private static final JsonSchema SCHEMA =
-            JsonSchemaFactory.getInstance(VersionFlag.V202012).getSchema(ConfigSchema.json());
+            JsonSchemaFactory.getInstance(VersionFlag.V202012).getSchema(ConfigSchema.json(ConfigSpec.ROOT));
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.acme;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.ManagedNames;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Values;
 import io.millrace.proxy.control.Feature;
@@ -15,10 +16,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Certificates that a CA issues and renews by ACME. Listeners ask for them with {@code tls.acme}. */
 @NullMarked
-public final class AcmeFeature implements Feature {
+public final class AcmeFeature implements Feature, ManagedNames.Source {
     @Override
     public List<Key<?>> keys(Place place) {
-        return place == Place.TOP_LEVEL ? List.of(AcmeSpec.ACME) : List.of();
+        return switch (place) {
+case TOP_LEVEL -> List.of(AcmeSpec.ACME);
+case TLS -> List.of(certificateKey());
+case LISTENER, POOL, ZONE, ENDPOINT -> List.of();
+};
+}
+
+@Override
+public Key<?> certificateKey() { return AcmeNamesType.KEY; }
+
+@Override
+public ManagedNames managedNames(Values listener) { return AcmeNamesType.build(listener);
     }
 
     @Override
@@ -35,7 +47,7 @@ public final class AcmeFeature implements Feature {
     public List<String> summary(Config config) {
         long names = config.listeners().stream()
                 .filter(listener -> listener.tls() != null)
-                .flatMap(listener -> listener.tls().acme().names().stream())
+                .flatMap(listener -> listener.tls().managed().names().stream())
                 .distinct()
                 .count();
         return names == 0 ? List.of() : List.of("ACME names " + names);

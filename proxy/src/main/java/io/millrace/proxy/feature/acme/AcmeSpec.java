@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.acme;
 
 import io.millrace.gtm.zone.DnsNames;
 import io.millrace.healthcheck.probe.UnixAddress;
-import io.millrace.proxy.config.AcmeNamesType;
 import io.millrace.proxy.config.AlarmSpec;
 import io.millrace.proxy.config.CaFileType;
 import io.millrace.proxy.config.ConfigSpec;

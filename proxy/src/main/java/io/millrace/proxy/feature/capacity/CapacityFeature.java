@@ -23,6 +23,7 @@ public final class CapacityFeature implements Feature {
     public List<Key<?>> keys(Place place) {
         return switch (place) {
             case TOP_LEVEL -> List.of(DemandReportSpec.DEMAND_REPORT);
+            case LISTENER, TLS -> List.of();
             case POOL -> List.of(CapacitySpec.OF_EACH_ENDPOINT);
             case ZONE -> List.of(CapacitySpec.OF_ZONE);
             case ENDPOINT -> List.of(CapacitySpec.OF_ENDPOINT);

@@ -11,6 +11,7 @@ import io.millrace.proxy.config.DeferredList;
 import io.millrace.proxy.config.Key;
 import io.millrace.proxy.config.ListType;
 import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.NamedNetworks;
 import io.millrace.proxy.config.NetworkList;
 import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Refused;
@@ -200,7 +201,7 @@ final class GtmServiceSpec {
         private String defaultName(Values policy, List<QuerySource> sources) {
             String network = sources.isEmpty()
                     ? null
-                    : reading.networks().nameAt(policy.items(FROM).get(0).spot());
+                    : NamedNetworks.of(reading).nameAt(policy.items(FROM).get(0).spot());
             return network == null ? AccessPolicy.defaultName(sources) : network;
         }
 

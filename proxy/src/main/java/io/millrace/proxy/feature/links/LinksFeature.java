@@ -36,7 +36,7 @@ public final class LinksFeature implements Feature {
             case TOP_LEVEL -> List.of(LinkSpec.LINKS);
             case POOL -> List.of(ViaSpec.OF_POOL);
             case ZONE -> List.of(ViaSpec.OF_ZONE);
-            case ENDPOINT -> List.of();
+            case LISTENER, TLS, ENDPOINT -> List.of();
         };
     }
 

@@ -37,7 +37,7 @@ public final class ManagedCertificates {
         for (ServerTls listener : listeners) {
             if (attached.add(listener)) {
                 listener.answerChallengesOf(this);
-                listener.plan().config().acme().names().forEach(name -> update(listener, name));
+                listener.plan().config().managed().names().forEach(name -> update(listener, name));
             }
         }
     }
@@ -70,7 +70,7 @@ public final class ManagedCertificates {
     public synchronized void put(String name, @Nullable KeyedChain certificate) {
         byName.compute(name, (unused, old) -> certificate);
         attached.stream()
-                .filter(listener -> listener.plan().config().acme().names().contains(name))
+                .filter(listener -> listener.plan().config().managed().names().contains(name))
                 .forEach(listener -> update(listener, name));
     }
 

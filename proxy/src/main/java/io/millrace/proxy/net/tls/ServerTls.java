@@ -1,8 +1,8 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.AcmeNames;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.UnknownNames;
+import io.millrace.proxy.feature.acme.AcmeNames;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -56,7 +56,7 @@ public final class ServerTls {
         this.plan = plan;
         this.material = material;
         this.tickets = tickets;
-        this.managed = new ManagedContexts(plan.config().acme().names());
+        this.managed = new ManagedContexts(plan.config().managed().names());
     }
 
     /**
@@ -147,12 +147,11 @@ public final class ServerTls {
 
     /** Its {@code tls.acme} names. Hosts of routes count only if no certificate file covers them. */
     public List<String> managedNames() {
-        AcmeNames acme = plan.config().acme();
-        return acme.names().stream().filter(this::needsManaged).toList();
+return plan.config().managed().names().stream().filter(this::needsManaged).toList();
     }
 
     private boolean needsManaged(String name) {
-        return !plan.config().acme().ofRoutes() || material.choice().namedOrNull(name, EcCurve.ALL) == null;
+        return !plan.config().managed().ofRoutes() || material.choice().namedOrNull(name, EcCurve.ALL) == null;
     }
 
     /** Serves a certificate for one of its {@code tls.acme} names; null removes it. */

@@ -96,7 +96,7 @@ class AcmeSpecTest {
                         .listeners()
                         .get(1)
                         .tls()
-                        .acme()
+                        .managed()
                         .names())
                 .containsExactly("b.test", "a.test");
     }

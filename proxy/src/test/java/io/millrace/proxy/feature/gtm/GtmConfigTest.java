@@ -16,6 +16,7 @@ import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.config.ConfigSpec;
 import io.millrace.proxy.config.IpLiteral;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ final class GtmConfigTest {
                 .contains("country:CN", "weight=3", "Authorization=***")
                 .doesNotContain("hunter2");
         assertThat(JsonSchemaFactory.getInstance(VersionFlag.V202012)
-                        .getSchema(ConfigSchema.json())
+                        .getSchema(ConfigSchema.json(ConfigSpec.ROOT))
                         .validate(new ObjectMapper().valueToTree(shown).toString(), InputFormat.JSON))
                 .isEmpty();
     }

@@ -1,5 +1,6 @@
-package io.millrace.proxy.config;
+package io.millrace.proxy.feature.acme;
 
+import io.millrace.proxy.config.ManagedNames;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -12,8 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * @param ofRoutes whether they are the hosts of its routes, not a list
  */
 @NullMarked
-public record AcmeNames(Set<String> names, boolean ofRoutes) {
-    public static final AcmeNames NONE = new AcmeNames(Set.of(), false);
+public record AcmeNames(Set<String> names, boolean ofRoutes) implements ManagedNames {
 
     public AcmeNames {
         names = Collections.unmodifiableSet(new LinkedHashSet<>(names));

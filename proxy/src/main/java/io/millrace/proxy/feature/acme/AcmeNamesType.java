@@ -1,5 +1,23 @@
-package io.millrace.proxy.config;
+package io.millrace.proxy.feature.acme;
 
+import io.millrace.proxy.config.ConfigSchema;
+import io.millrace.proxy.config.CrossChecks;
+import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.Keywords;
+import io.millrace.proxy.config.ListType;
+import io.millrace.proxy.config.ListenerSpec;
+import io.millrace.proxy.config.Located;
+import io.millrace.proxy.config.MatchSpec;
+import io.millrace.proxy.config.NodeKind;
+import io.millrace.proxy.config.Reading;
+import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.RouteSpec;
+import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.TlsSpec;
+import io.millrace.proxy.config.ValueType;
+import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.Variables;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,9 +31,9 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** The value of a listener's {@code tls.acme}: names, {@code off}, or {@code on}, which reads as an empty list. */
 @NullMarked
-public final class AcmeNamesType implements ValueType<List<Located<String>>> {
+final class AcmeNamesType implements ValueType<List<Located<String>>> {
     /** For a whole node, so that their state fits into one report to the cluster. */
-    public static final int MAX_NAMES = 1000;
+    static final int MAX_NAMES = 1000;
 
     private static final int MAX_LENGTH = 253;
     private static final String EXPECTED = "a DNS name in ASCII, such as example.com or *.example.com";
@@ -64,13 +82,13 @@ public final class AcmeNamesType implements ValueType<List<Located<String>>> {
     }
 
     /** Where a listener turns ACME on; null if it does not. */
-    public static @Nullable Located<List<Located<String>>> setting(Values listener) {
+    static @Nullable Located<List<Located<String>>> setting(Values listener) {
         Values tls = listener.of(ListenerSpec.TLS);
         return tls == null || tls.of(KEY) == null ? null : tls.located(KEY);
     }
 
     /** The names of a listener. Of its routes' hosts, addresses and names without a dot are left out. */
-    public static List<Located<String>> names(Values listener) {
+    static List<Located<String>> names(Values listener) {
         Located<List<Located<String>>> setting = setting(listener);
         if (setting == null || !setting.value().isEmpty()) {
             return setting == null ? List.of() : CrossChecks.present(setting.value());
@@ -86,7 +104,7 @@ public final class AcmeNamesType implements ValueType<List<Located<String>>> {
     }
 
     /** Whether the names are the hosts of routes, and certificate files may cover some of them. */
-    public static boolean mayBeInFiles(Values listener) {
+    static boolean mayBeInFiles(Values listener) {
         Values tls = listener.of(ListenerSpec.TLS);
         return tls != null && tls.items(KEY).isEmpty() && tls.says(TlsSpec.CERTIFICATES);
     }
@@ -95,8 +113,6 @@ public final class AcmeNamesType implements ValueType<List<Located<String>>> {
         Located<List<Located<String>>> setting = setting(listener);
         Set<String> names = new LinkedHashSet<>();
         names(listener).forEach(name -> names.add(name.value()));
-        return setting == null
-                ? AcmeNames.NONE
-                : new AcmeNames(names, setting.value().isEmpty());
+        return new AcmeNames(names, setting != null && setting.value().isEmpty());
     }
 }
