@@ -1,7 +1,7 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.config.Cidr;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.Cidr;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.traffic.client.Networks;
 import java.net.InetAddress;
 import java.util.List;

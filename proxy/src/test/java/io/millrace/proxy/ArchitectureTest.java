@@ -19,13 +19,14 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
-import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.node.Features;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,15 @@ class ArchitectureTest {
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream
             net.egress net.proxyprotocol net.quic net.tls net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.trace
-            config""".split("\\s+"));
+            config.ConfigReader config.spec config.route config config.policy config.tls config.value config.schema
+                config.ConfigProblem""".split("\\s+"));
+
+    /** Released classes that stay in {@code config}, but have the place in the order that their value names. */
+    private static final Map<String, String> PLACED_APART = Map.of(
+            "config.ConfigReader", "config.ConfigReader",
+            "config.ConfigText", "config.ConfigReader",
+            "config.ConfigProblem", "config.ConfigProblem",
+            "config.Protocol", "config.ConfigProblem");
 
     /** Logic without Netty, clock, chance or threads; it knows the JDK and itself. */
     private static final String[] PURE = {ROOT + "backend.balance..", ROOT + "traffic.route..", ROOT + "traffic.wire.."
@@ -193,7 +202,7 @@ class ArchitectureTest {
                 classes.stream().map(JavaClass::getPackageName).distinct().toList();
         assertThat(packages)
                 .containsAll(ORDER.stream()
-                        .filter(name -> !name.equals(FEATURE))
+                        .filter(name -> !name.equals(FEATURE) && !PLACED_APART.containsValue(name))
                         .map(name -> ROOT + name)
                         .toList());
         assertThat(PURE).allSatisfy(name -> assertThat(classes).as(name).anyMatch(resideInAPackage(name)));
@@ -260,7 +269,11 @@ class ArchitectureTest {
 
     private static int position(JavaClass type) {
         String name = type.getPackageName();
-        return name.startsWith(ROOT) ? ORDER.indexOf(isFeature(type) ? FEATURE : name.substring(ROOT.length())) : -1;
+        if (!name.startsWith(ROOT)) {
+            return -1;
+        }
+        String place = isFeature(type) ? FEATURE : name.substring(ROOT.length());
+        return ORDER.indexOf(PLACED_APART.getOrDefault(outermost(type).substring(ROOT.length()), place));
     }
 
     private static boolean isFeature(JavaClass type) {

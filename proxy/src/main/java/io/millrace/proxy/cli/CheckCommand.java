@@ -1,8 +1,8 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.control.client.ConfigFile;

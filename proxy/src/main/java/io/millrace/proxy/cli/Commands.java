@@ -1,6 +1,6 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.ExitCode;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.cli.Tables.Member;
-import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.admin.LogLevelRoutes.LogLevelReport;
 import io.millrace.proxy.control.client.AdminClient;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.config.ConfigSchema;
-import io.millrace.proxy.config.ConfigSpec;
+import io.millrace.proxy.config.schema.ConfigSchema;
+import io.millrace.proxy.config.spec.ConfigSpec;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.config.Nearest;
+import io.millrace.proxy.config.schema.Nearest;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Drainable;

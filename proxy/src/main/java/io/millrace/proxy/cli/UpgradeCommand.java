@@ -1,7 +1,7 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.cli.upgrade.UpgradeClient;
-import io.millrace.proxy.config.Durations;
+import io.millrace.proxy.config.schema.Durations;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.ConfigArgument;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.value.Cidr;
+import io.millrace.proxy.config.value.ClientAddress;
 import java.util.List;
 import java.util.StringJoiner;
 

@@ -1,5 +1,8 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.value.LogFormat;
+import io.millrace.proxy.config.value.LogTarget;
+
 /**
  * A line for each exchange, or for each connection where no HTTP is read.
  *

@@ -3,6 +3,7 @@ package io.millrace.proxy.config;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.probe.Probe.TlsTrust;
 import io.millrace.healthcheck.probe.TlsMaterial;
+import io.millrace.proxy.config.tls.PoolTlsConfig;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -21,7 +22,6 @@ public record CheckInheritance(@Nullable PoolTlsConfig tls, UpstreamProtocol pro
 
     /** The status with which TLS servers respond to clear text. A check that expects it is meant to stay in clear text. */
     private static final int BAD_REQUEST = 400;
-
 
     /**
      * {@code probe} with everything from the pool that it does not set itself.

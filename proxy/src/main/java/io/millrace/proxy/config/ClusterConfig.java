@@ -1,5 +1,7 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,16 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.schema.ConfigFile;
+import io.millrace.proxy.config.schema.FileLimits;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.schema.YamlEncoding;
+import io.millrace.proxy.config.schema.YamlTree;
+import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.spec.CrossChecks;
+import io.millrace.proxy.config.spec.LogSpec;
+import io.millrace.proxy.config.spec.TlsSpec;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

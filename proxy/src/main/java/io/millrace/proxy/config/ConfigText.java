@@ -1,5 +1,10 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.schema.ConfigFile;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.YamlTree;
+import io.millrace.proxy.config.spec.ConfigSpec;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

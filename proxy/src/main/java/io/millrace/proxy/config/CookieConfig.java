@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.value.FileRef;
 import java.time.Duration;
 
 /**

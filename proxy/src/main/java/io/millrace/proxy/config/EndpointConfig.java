@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import io.millrace.healthcheck.AdminState;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 

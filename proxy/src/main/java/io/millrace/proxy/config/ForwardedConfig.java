@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.value.Cidr;
 import java.util.List;
 
 /**

@@ -6,6 +6,8 @@ import io.millrace.healthcheck.probe.Target.ProxyHeader;
 import io.millrace.healthcheck.probe.TlsMaterial;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.verdict.CheckTiming;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;

@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import io.millrace.healthcheck.schedule.Check;
+import io.millrace.proxy.config.schema.Origin;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.policy.Policies;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Scalars;
 import org.jspecify.annotations.NullMarked;
 
 /** The settings of the process log. Access logs have their own, in {@link AccessLogConfig}. */

@@ -1,8 +1,8 @@
 package io.millrace.proxy.config;
 
-import java.util.ArrayList;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The files of certificates that a configuration names, as far as it can be understood.
@@ -24,5 +24,4 @@ public record NamedFiles(List<CertificateFiles> certificates, List<Authorities> 
      * @param crlOrNull lists of those that were revoked
      */
     public record Authorities(FileRef ca, FileRef crlOrNull) {}
-
 }

@@ -18,7 +18,7 @@ public enum Protocol {
     UDP;
 
     /** As the configuration writes it. */
-    String word() {
+    public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

@@ -1,5 +1,10 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.policy.ActionConfig;
+import io.millrace.proxy.config.policy.ForwardConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.Policies;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -68,7 +73,7 @@ public record RouteConfig(MatchConfig match, String name, String pool, Policies 
         return matched.isEmpty() ? "*" : matched;
     }
 
-    RouteConfig withMatch(MatchConfig other) {
+    public RouteConfig withMatch(MatchConfig other) {
         return new RouteConfig(other, name, pool, policies);
     }
 }

@@ -1,5 +1,12 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.tls.HstsConfig;
+import io.millrace.proxy.config.tls.ManagedNames;
+import io.millrace.proxy.config.tls.TicketConfig;
+import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.config.tls.UnknownNames;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.tls.PoolTlsConfig;
+
 /**
  * How connections to the endpoints of a pool are made.
  *

@@ -1,7 +1,7 @@
 package io.millrace.proxy.control;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.FeatureSpec;
+import io.millrace.proxy.config.schema.FeatureSpec;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.net.tls.Loading;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.control;
 
-import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.ProblemReport;
 import java.lang.reflect.ParameterizedType;

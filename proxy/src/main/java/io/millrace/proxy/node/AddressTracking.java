@@ -2,8 +2,8 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeConditions;
 import io.millrace.sessionsync.key.Mix;

@@ -1,13 +1,13 @@
 package io.millrace.proxy.node;
 
 import io.millrace.healthcheck.probe.UnixAddress;
-import io.millrace.proxy.config.BitRate;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.config.value.BitRate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

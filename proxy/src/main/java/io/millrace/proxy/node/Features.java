@@ -1,7 +1,7 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.config.Extension;
-import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.schema.Extension;
+import io.millrace.proxy.config.schema.Extensions;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.Localhost;
+import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.millrace.proxy.config.CertificateFiles;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.config.FileRef;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.config.PoolTlsConfig;
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.PoolTlsConfig;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

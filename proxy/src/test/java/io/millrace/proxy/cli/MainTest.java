@@ -2,8 +2,8 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.ConfigSchema;
-import io.millrace.proxy.config.ConfigSpec;
+import io.millrace.proxy.config.schema.ConfigSchema;
+import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.testing.Certificates;
 import java.io.IOException;
 import java.io.PrintWriter;

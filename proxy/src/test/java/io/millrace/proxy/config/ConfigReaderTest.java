@@ -21,6 +21,20 @@ import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.config.HashConfig.On;
+import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.tls.HstsConfig;
+import io.millrace.proxy.config.tls.PoolTlsConfig;
+import io.millrace.proxy.config.tls.TicketConfig;
+import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.config.tls.UnknownNames;
+import io.millrace.proxy.config.value.Cidr;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Localhost;
+import io.millrace.proxy.config.value.LogFormat;
+import io.millrace.proxy.config.value.LogTarget;
 import io.millrace.proxy.traffic.route.Route;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -883,7 +897,7 @@ public final class ConfigReaderTest {
         return lines(ConfigReader.read("t.yaml", yaml));
     }
 
-    static List<String> lines(ConfigReader.Result result) {
+    public static List<String> lines(ConfigReader.Result result) {
         assertThat(result).isInstanceOf(ConfigReader.Invalid.class);
         return ((ConfigReader.Invalid) result)
                 .problems().stream().map(ConfigProblem::toString).toList();

@@ -11,6 +11,8 @@ import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SpecVersion.VersionFlag;
 import com.networknt.schema.ValidationMessage;
+import io.millrace.proxy.config.schema.ConfigSchema;
+import io.millrace.proxy.config.spec.ConfigSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,8 @@ final class ConfigSchemaTest {
     void isAValidSchemaItself() {
         JsonSchema meta =
                 FACTORY.getSchema(SchemaLocation.of(JsonMetaSchema.getV202012().getIri()));
-        assertThat(meta.validate(ConfigSchema.json(ConfigSpec.ROOT), InputFormat.JSON)).isEmpty();
+        assertThat(meta.validate(ConfigSchema.json(ConfigSpec.ROOT), InputFormat.JSON))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -69,7 +72,9 @@ final class ConfigSchemaTest {
 
     @Test
     void isTheSameTextEveryTime() {
-        assertThat(ConfigSchema.json(ConfigSpec.ROOT)).isEqualTo(ConfigSchema.json(ConfigSpec.ROOT)).endsWith("}\n");
+        assertThat(ConfigSchema.json(ConfigSpec.ROOT))
+                .isEqualTo(ConfigSchema.json(ConfigSpec.ROOT))
+                .endsWith("}\n");
     }
 
     private static Set<ValidationMessage> refusals(String yaml) {

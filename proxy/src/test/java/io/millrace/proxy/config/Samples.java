@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /** A smallest configuration into which a test puts the keys that it is about, and a reader with a given environment. */
-final class Samples {
+public final class Samples {
 
     /** The places where a test can add keys. */
-    enum Place {
+    public enum Place {
         ROOT,
         LISTENER,
         POOL
@@ -19,7 +19,7 @@ final class Samples {
     private Samples() {}
 
     /** One listener and one pool, with {@code keys} added at {@code place}, where they replace keys of the same name. */
-    static String file(Place place, String keys) {
+    public static String file(Place place, String keys) {
         return """
                 x-listener: &listener { name: l, bind: 127.0.0.1:80, protocol: http, pool: p }
                 x-pool: &pool { name: p, endpoints: [ 10.0.0.1:80 ] }
@@ -36,17 +36,17 @@ final class Samples {
                         place == Place.ROOT ? keys : "");
     }
 
-    static ConfigReader.Valid valid(String yaml, Map<String, String> environment) {
+    public static ConfigReader.Valid valid(String yaml, Map<String, String> environment) {
         ConfigReader.Result result = read(yaml, environment);
         assertThat(result).isInstanceOf(ConfigReader.Valid.class);
         return (ConfigReader.Valid) result;
     }
 
-    static List<String> problems(String yaml, Map<String, String> environment) {
+    public static List<String> problems(String yaml, Map<String, String> environment) {
         return ConfigReaderTest.lines(read(yaml, environment));
     }
 
-    static List<String> warnings(String yaml) {
+    public static List<String> warnings(String yaml) {
         return valid(yaml, Map.of()).warnings().stream()
                 .map(ConfigProblem::toString)
                 .toList();

@@ -10,6 +10,8 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
 import io.millrace.proxy.config.Samples.Place;
+import io.millrace.proxy.config.schema.ConfigSchema;
+import io.millrace.proxy.config.spec.ConfigSpec;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.proxy.config.ClientAddress;
+import io.millrace.proxy.config.value.ClientAddress;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.net.DatagramPacket;

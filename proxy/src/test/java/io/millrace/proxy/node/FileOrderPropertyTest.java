@@ -6,7 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.config.PathForm;
+import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.testing.RequestHeads;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.RouteRequest;

@@ -2,8 +2,8 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.PolicyKey;
-import io.millrace.proxy.config.PolicySpec;
+import io.millrace.proxy.config.policy.PolicyKey;
+import io.millrace.proxy.config.spec.PolicySpec;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;

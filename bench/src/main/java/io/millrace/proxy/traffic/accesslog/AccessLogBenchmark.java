@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.accesslog;
 
 import io.millrace.bench.Messages;
-import io.millrace.proxy.config.LogFormat;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Client;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.backend.health;
 
 import io.millrace.healthcheck.probe.CaFile;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.FileStamp;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.Lifetime;

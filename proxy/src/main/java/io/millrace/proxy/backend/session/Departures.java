@@ -2,8 +2,8 @@ package io.millrace.proxy.backend.session;
 
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.table.TableShape;
 import java.util.Collection;

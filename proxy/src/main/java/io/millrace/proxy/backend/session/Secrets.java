@@ -1,6 +1,6 @@
 package io.millrace.proxy.backend.session;
 
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.Loading;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.cli.demo;
 
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;

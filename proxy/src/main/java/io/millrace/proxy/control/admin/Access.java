@@ -1,8 +1,8 @@
 package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.config.AdminConfig;
-import io.millrace.proxy.config.ClientAddress;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.ClientAddress;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.acme;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.ManagedNames;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.tls.ManagedNames;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
@@ -20,17 +20,20 @@ public final class AcmeFeature implements Feature, ManagedNames.Source {
     @Override
     public List<Key<?>> keys(Place place) {
         return switch (place) {
-case TOP_LEVEL -> List.of(AcmeSpec.ACME);
-case TLS -> List.of(certificateKey());
-case LISTENER, POOL, ZONE, ENDPOINT -> List.of();
-};
-}
+            case TOP_LEVEL -> List.of(AcmeSpec.ACME);
+            case TLS -> List.of(certificateKey());
+            case LISTENER, POOL, ZONE, ENDPOINT -> List.of();
+        };
+    }
 
-@Override
-public Key<?> certificateKey() { return AcmeNamesType.KEY; }
+    @Override
+    public Key<?> certificateKey() {
+        return AcmeNamesType.KEY;
+    }
 
-@Override
-public ManagedNames managedNames(Values listener) { return AcmeNamesType.build(listener);
+    @Override
+    public ManagedNames managedNames(Values listener) {
+        return AcmeNamesType.build(listener);
     }
 
     @Override

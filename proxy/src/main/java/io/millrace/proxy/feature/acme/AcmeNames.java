@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.acme;
 
-import io.millrace.proxy.config.ManagedNames;
+import io.millrace.proxy.config.tls.ManagedNames;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;

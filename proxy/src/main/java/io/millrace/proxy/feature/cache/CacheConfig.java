@@ -2,8 +2,8 @@ package io.millrace.proxy.feature.cache;
 
 import static io.millrace.proxy.feature.cache.Directives.ABSENT;
 
-import io.millrace.proxy.config.MatchConfig;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

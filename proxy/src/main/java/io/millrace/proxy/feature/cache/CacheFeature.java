@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;

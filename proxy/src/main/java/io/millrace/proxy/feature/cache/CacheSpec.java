@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.cache;
 
-import io.millrace.proxy.config.KeepingOff;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.OffOr;
-import io.millrace.proxy.config.PolicyConditions;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.KeepingOff;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.OffOr;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.PolicyConditions;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;

@@ -3,11 +3,11 @@ package io.millrace.proxy.feature.cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.Extensions;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.config.Policies;
-import io.millrace.proxy.config.PolicyConfig;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.Policies;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.schema.Extensions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.config.ConfigSpec;
-import io.millrace.proxy.config.CrossChecks;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;

@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.capacity;
 
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.feature.capacity.CapacityCheck.SingleLoss;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;

@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.healthcheck.AdminState;
-import io.millrace.proxy.config.ConfigSpec;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.PoolSpec;
-import io.millrace.proxy.config.Reading;
 import io.millrace.proxy.config.Resolve;
-import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.Workload;
-import io.millrace.proxy.config.WorkloadType;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.spec.PoolSpec;
+import io.millrace.proxy.config.value.Workload;
+import io.millrace.proxy.config.value.WorkloadType;
 import io.millrace.proxy.feature.gtm.GtmSpec;
 import java.util.HashMap;
 import java.util.List;

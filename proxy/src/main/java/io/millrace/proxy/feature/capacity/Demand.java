@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 

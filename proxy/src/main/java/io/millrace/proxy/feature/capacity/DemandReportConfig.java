@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.config.SecretHeaders;
+import io.millrace.proxy.config.value.SecretHeaders;
 import java.net.URI;
 import java.security.cert.Certificate;
 import java.util.List;

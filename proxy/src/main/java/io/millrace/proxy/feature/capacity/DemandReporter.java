@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.net.tls.TrustedCas;
 import java.net.URI;
 import java.net.http.HttpClient;

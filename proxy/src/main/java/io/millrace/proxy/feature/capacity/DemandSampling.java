@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.capacity;
 import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.gtm.ActiveGtm;

@@ -5,7 +5,7 @@ import io.millrace.gtm.answer.AnswerTable;
 import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.model.AccessPolicy;
 import io.millrace.gtm.model.GtmService;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.AnswerShare;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.PolicyShift;

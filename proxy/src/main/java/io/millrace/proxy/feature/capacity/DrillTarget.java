@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

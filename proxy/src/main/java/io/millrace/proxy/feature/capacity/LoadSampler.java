@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.capacity;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

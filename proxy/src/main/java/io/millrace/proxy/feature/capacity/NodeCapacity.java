@@ -5,7 +5,7 @@ import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.OverrideReview;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.report.Columns;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.feature.capacity.Prediction.AnswerShare;

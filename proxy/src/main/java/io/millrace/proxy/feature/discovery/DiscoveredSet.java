@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
-import io.millrace.proxy.config.ConfigSpec;
-import io.millrace.proxy.config.PoolSpec;
+import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.control.client.Harmless;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.discovery;
 
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -2,13 +2,13 @@ package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.Localhost;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.config.PoolSpec;
 import io.millrace.proxy.config.Resolve;
 import io.millrace.proxy.config.Role;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.config.spec.PoolSpec;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

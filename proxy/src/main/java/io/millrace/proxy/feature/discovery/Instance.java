@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.AdminState;
-import io.millrace.proxy.config.Addresses;
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.Localhost;
-import io.millrace.proxy.config.PoolSpec;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.ScalarType;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.spec.PoolSpec;
+import io.millrace.proxy.config.value.Addresses;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
-import io.millrace.proxy.config.CaFileType;
-import io.millrace.proxy.config.SecretFileType;
+import io.millrace.proxy.config.value.CaFileType;
+import io.millrace.proxy.config.value.SecretFileType;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.tls.TrustedCas;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.proxy.config.SecretFileType;
+import io.millrace.proxy.config.value.SecretFileType;
 import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.control.decision.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.name.NamePolicy;
-import io.millrace.proxy.config.PoolSpec;
+import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.Inet4Address;

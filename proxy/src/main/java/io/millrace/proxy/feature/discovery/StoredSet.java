@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.discovery;
 
-import io.millrace.proxy.config.PoolSpec;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.spec.PoolSpec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.gtm;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.millrace.gtm.server.QueryLog;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.gtm;
 
-import io.millrace.proxy.config.Keywords;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Variables;
+import io.millrace.proxy.config.schema.Keywords;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Variables;
 import org.jspecify.annotations.NullMarked;
 
 /**

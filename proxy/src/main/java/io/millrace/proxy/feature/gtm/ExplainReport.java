@@ -5,7 +5,7 @@ import io.millrace.gtm.answer.Explanation;
 import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.model.PoolRole;
 import io.millrace.gtm.zone.ServiceQuery;
-import io.millrace.proxy.config.ClientAddress;
+import io.millrace.proxy.config.value.ClientAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,7 @@ import io.millrace.gtm.model.QuerySource;
 import io.millrace.gtm.model.QuerySource.Geo;
 import io.millrace.gtm.source.GeoData;
 import io.millrace.gtm.source.MmdbFile;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.Loading;
 import java.io.IOException;
 import java.util.Arrays;

@@ -2,11 +2,11 @@ package io.millrace.proxy.feature.gtm;
 
 import io.millrace.gtm.zone.ServiceAnswer;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Portions;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Portions;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Values;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 

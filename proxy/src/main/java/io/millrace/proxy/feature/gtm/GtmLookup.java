@@ -6,7 +6,7 @@ import io.millrace.gtm.model.AccessPolicy;
 import io.millrace.gtm.model.GtmService;
 import io.millrace.gtm.model.PoolAddress;
 import io.millrace.gtm.zone.DnsNames;
-import io.millrace.proxy.config.Nearest;
+import io.millrace.proxy.config.schema.Nearest;
 import io.millrace.proxy.control.admin.Problem;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;

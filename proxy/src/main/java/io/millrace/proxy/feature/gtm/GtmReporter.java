@@ -8,7 +8,7 @@ import io.millrace.gtm.model.PoolRole;
 import io.millrace.gtm.model.TrafficOverride;
 import io.millrace.gtm.server.DnsCounter;
 import io.millrace.gtm.server.DnsServer;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

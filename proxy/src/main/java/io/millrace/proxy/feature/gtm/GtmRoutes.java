@@ -5,7 +5,7 @@ import io.millrace.gtm.answer.Explanation;
 import io.millrace.gtm.zone.DnsNames;
 import io.millrace.gtm.zone.ServiceQuery;
 import io.millrace.gtm.zone.ZoneNode;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;

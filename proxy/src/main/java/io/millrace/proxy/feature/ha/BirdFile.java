@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;

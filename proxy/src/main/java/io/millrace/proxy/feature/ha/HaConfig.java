@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.ha;
 
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;

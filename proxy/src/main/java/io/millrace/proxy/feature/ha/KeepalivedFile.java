@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.ha;
 
 import io.millrace.proxy.config.AdminConfig;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.math.BigDecimal;
 import java.net.Inet4Address;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.ha;
 
 import io.millrace.proxy.config.AdminConfig;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.ConnectException;
 import java.net.Inet4Address;

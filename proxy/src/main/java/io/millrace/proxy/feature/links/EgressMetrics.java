@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.links;
 
 import io.micrometer.core.instrument.Tags;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.egress.Link;
 import io.millrace.proxy.net.egress.Links;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.config.BitRate;
+import io.millrace.proxy.config.value.BitRate;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -2,9 +2,9 @@ package io.millrace.proxy.feature.links;
 
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.proxy.config.ConfigProblem;
-import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.LinkConfig;
 import io.millrace.proxy.config.LinkConfig.Setting;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.socket.SocketBinding;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.config.ConfigSpec;
-import io.millrace.proxy.config.CrossChecks;
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.PoolSpec;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.ViaSpec;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.spec.CrossChecks;
+import io.millrace.proxy.config.spec.PoolSpec;
+import io.millrace.proxy.config.spec.ViaSpec;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

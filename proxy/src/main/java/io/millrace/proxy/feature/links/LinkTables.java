@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.links;
 
-import io.millrace.proxy.config.BitRate;
+import io.millrace.proxy.config.value.BitRate;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.TextTable;
 import io.millrace.proxy.control.client.Tone;

@@ -6,7 +6,7 @@ import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.link.LinkMonitor;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.egress.Link;
 import io.millrace.proxy.net.egress.Links;
 import io.millrace.proxy.net.egress.SourcePorts;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.config.SecretHeaders;
+import io.millrace.proxy.config.value.SecretHeaders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

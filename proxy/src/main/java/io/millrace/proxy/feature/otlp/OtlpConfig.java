@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.proxy.config.SecretHeaders;
+import io.millrace.proxy.config.value.SecretHeaders;
 import java.net.URI;
 import java.time.Duration;
 

@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.proxy.config.AlarmSpec;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Portions;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Secret;
-import io.millrace.proxy.config.SecretFileType;
-import io.millrace.proxy.config.SecretHeaders;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Portions;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.AlarmSpec;
+import io.millrace.proxy.config.value.Secret;
+import io.millrace.proxy.config.value.SecretFileType;
+import io.millrace.proxy.config.value.SecretHeaders;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

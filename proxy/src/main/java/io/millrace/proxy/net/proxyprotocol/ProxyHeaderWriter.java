@@ -1,6 +1,6 @@
 package io.millrace.proxy.net.proxyprotocol;
 
-import io.millrace.proxy.config.ClientAddress;
+import io.millrace.proxy.config.value.ClientAddress;
 import java.io.ByteArrayOutputStream;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.millrace.proxy.net.socket;
 
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.healthcheck.probe.UnixAddress;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.LinuxSocket;
 import io.netty.channel.unix.DomainSocketAddress;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.healthcheck.probe.TlsMaterial;
-import io.millrace.proxy.config.TlsProfile;
+import io.millrace.proxy.config.tls.TlsProfile;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;

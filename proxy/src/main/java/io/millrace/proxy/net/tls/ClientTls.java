@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.healthcheck.probe.UnixAddress;
-import io.millrace.proxy.config.PoolTlsConfig;
+import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;

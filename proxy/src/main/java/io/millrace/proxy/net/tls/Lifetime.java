@@ -1,6 +1,6 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.loop.WallClock;
 import java.security.cert.X509CRL;
 import java.time.Duration;

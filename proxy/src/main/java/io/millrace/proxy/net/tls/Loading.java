@@ -1,9 +1,9 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.CertificateFiles;
 import io.millrace.proxy.config.ConfigProblem;
-import io.millrace.proxy.config.FileLimits;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.schema.FileLimits;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.TlsProfile;
+import io.millrace.proxy.config.tls.TlsProfile;
 import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContextBuilder;

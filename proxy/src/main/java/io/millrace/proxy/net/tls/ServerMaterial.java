@@ -1,7 +1,7 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.ClientAuthConfig;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.net.loop.WallClock;
 import java.lang.ref.Cleaner;
 import java.nio.file.Path;

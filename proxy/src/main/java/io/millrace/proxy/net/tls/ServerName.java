@@ -1,6 +1,6 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.util.Locale;
 import java.util.regex.Pattern;
 

@@ -1,8 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
-import io.millrace.proxy.config.UnknownNames;
-import io.millrace.proxy.feature.acme.AcmeNames;
+import io.millrace.proxy.config.tls.UnknownNames;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -147,7 +146,9 @@ public final class ServerTls {
 
     /** Its {@code tls.acme} names. Hosts of routes count only if no certificate file covers them. */
     public List<String> managedNames() {
-return plan.config().managed().names().stream().filter(this::needsManaged).toList();
+        return plan.config().managed().names().stream()
+                .filter(this::needsManaged)
+                .toList();
     }
 
     private boolean needsManaged(String name) {

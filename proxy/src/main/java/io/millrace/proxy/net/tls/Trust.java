@@ -1,6 +1,6 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.value.FileRef;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -3,7 +3,7 @@ package io.millrace.proxy.node.admin;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.admin.Access;
 import io.millrace.proxy.control.admin.AdminServer;

@@ -1,9 +1,9 @@
 package io.millrace.proxy.node.admin;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
-import io.millrace.proxy.config.Durations;
 import io.millrace.proxy.config.GuardConfig;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.config.schema.Durations;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.Problem;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.Extensions;
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.OverrideReview;

@@ -2,7 +2,7 @@ package io.millrace.proxy.traffic.accesslog;
 
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.Scheme;
+import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.RequestHead;

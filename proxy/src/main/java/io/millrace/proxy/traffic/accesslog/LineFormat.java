@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import io.millrace.proxy.config.LogField;
-import io.millrace.proxy.config.LogFormat;
-import io.millrace.proxy.config.LogPart;
+import io.millrace.proxy.config.value.LogField;
+import io.millrace.proxy.config.value.LogFormat;
+import io.millrace.proxy.config.value.LogPart;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

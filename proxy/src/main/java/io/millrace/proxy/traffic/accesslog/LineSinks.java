@@ -3,7 +3,7 @@ package io.millrace.proxy.traffic.accesslog;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ListenerConfig;
-import io.millrace.proxy.config.LogTarget;
+import io.millrace.proxy.config.value.LogTarget;
 import io.millrace.proxy.net.loop.WallClock;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.accesslog;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.LogField;
+import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import java.nio.charset.StandardCharsets;

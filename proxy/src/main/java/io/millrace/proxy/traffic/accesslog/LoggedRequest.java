@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.Scheme;
+import io.millrace.proxy.config.policy.Scheme;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.traffic.client.Client;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

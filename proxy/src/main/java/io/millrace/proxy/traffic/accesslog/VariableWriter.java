@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import io.millrace.proxy.config.LogField;
+import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.net.loop.WallClock;
 import java.time.InstantSource;
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.client;
 
 import io.millrace.proxy.backend.pool.SourceKey;
-import io.millrace.proxy.config.ClientAddress;
 import io.millrace.proxy.config.SendProxy;
+import io.millrace.proxy.config.value.ClientAddress;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
 import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;

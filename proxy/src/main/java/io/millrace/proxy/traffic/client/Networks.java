@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.client;
 
 import io.millrace.proxy.config.AccessConfig;
-import io.millrace.proxy.config.Cidr;
+import io.millrace.proxy.config.value.Cidr;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

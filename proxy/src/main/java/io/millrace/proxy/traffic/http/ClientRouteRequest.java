@@ -2,7 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.proxy.config.Scheme;
+import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.policy.RealClient;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.config.Scheme;
+import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import org.jspecify.annotations.NullMarked;

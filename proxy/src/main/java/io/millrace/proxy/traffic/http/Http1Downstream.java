@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Deadline;

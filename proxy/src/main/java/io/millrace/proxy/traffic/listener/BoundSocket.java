@@ -2,9 +2,9 @@ package io.millrace.proxy.traffic.listener;
 
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.healthcheck.probe.UnixAddress;
-import io.millrace.proxy.config.IpLiteral;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.TcpKeepalive;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.HstsConfig;
+import io.millrace.proxy.config.tls.HstsConfig;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.nio.charset.StandardCharsets;

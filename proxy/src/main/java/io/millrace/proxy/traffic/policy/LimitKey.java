@@ -1,11 +1,11 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.SourceKey;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.KeyOn;
-import io.millrace.proxy.config.KeyOnType;
-import io.millrace.proxy.config.LogPart;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.value.KeyOn;
+import io.millrace.proxy.config.value.KeyOnType;
+import io.millrace.proxy.config.value.LogPart;
 import io.millrace.sessionsync.key.KeyKind;
 import java.util.List;
 import java.util.Locale;

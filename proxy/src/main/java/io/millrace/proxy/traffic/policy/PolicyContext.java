@@ -1,9 +1,9 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.MatchConfig;
-import io.millrace.proxy.config.Policies;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.Policies;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.PolicyConfig;
-import io.millrace.proxy.config.PolicyKey;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyKey;
+import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.stats.tally.Phase;
 import org.jspecify.annotations.NullMarked;
 

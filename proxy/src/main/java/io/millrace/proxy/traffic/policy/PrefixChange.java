@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.traffic.route.PathView;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

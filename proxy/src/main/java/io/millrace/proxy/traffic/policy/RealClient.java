@@ -2,7 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.wire.FieldName;

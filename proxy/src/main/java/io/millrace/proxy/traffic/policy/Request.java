@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.Scheme;
+import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;

@@ -2,11 +2,11 @@ package io.millrace.proxy.traffic.policy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.millrace.proxy.config.MatchConfig;
 import io.millrace.proxy.config.RouteOrder;
-import io.millrace.proxy.config.Scheme;
-import io.millrace.proxy.config.TextPart;
-import io.millrace.proxy.config.ValueMatch;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.Scheme;
+import io.millrace.proxy.config.policy.TextPart;
+import io.millrace.proxy.config.policy.ValueMatch;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.route.PathView;
 import io.millrace.proxy.traffic.route.RouteRequest;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.policy;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.MatchConfig;
-import io.millrace.proxy.config.TextPart;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.TextPart;
 import io.millrace.proxy.traffic.route.PathView;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import java.util.ArrayList;

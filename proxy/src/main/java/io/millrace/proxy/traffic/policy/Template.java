@@ -1,9 +1,9 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.LogField;
-import io.millrace.proxy.config.LogPart;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.LogField;
+import io.millrace.proxy.config.value.LogPart;
+import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.HeaderName;

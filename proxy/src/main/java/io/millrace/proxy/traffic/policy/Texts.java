@@ -2,7 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.millrace.proxy.config.TextPart;
+import io.millrace.proxy.config.policy.TextPart;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -6,7 +6,7 @@ import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.EndpointUser;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.DownstreamConnection;

@@ -2,8 +2,8 @@ package io.millrace.proxy.backend.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.Origin;
+import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.FromFiles.Owner;
 import io.millrace.proxy.net.tls.Loading;
 import io.millrace.proxy.testing.Certificates;

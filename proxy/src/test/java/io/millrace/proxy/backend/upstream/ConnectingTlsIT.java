@@ -2,15 +2,15 @@ package io.millrace.proxy.backend.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.Origin;
-import io.millrace.proxy.config.PoolTlsConfig;
 import io.millrace.proxy.config.SendProxy;
-import io.millrace.proxy.config.TlsProfile;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamHttp2Config;
 import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.PoolTlsConfig;
+import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.Recorder;

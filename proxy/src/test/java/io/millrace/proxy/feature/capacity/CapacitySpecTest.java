@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.node.InProcessUpgrade;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.UpgradedNode;

@@ -21,7 +21,7 @@ import io.millrace.healthcheck.tier.Selection;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.Shortfall;

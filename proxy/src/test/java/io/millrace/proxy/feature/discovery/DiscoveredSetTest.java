@@ -3,8 +3,8 @@ package io.millrace.proxy.feature.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.name.NamePolicy;
-import io.millrace.proxy.config.PoolSpec;
 import io.millrace.proxy.config.ViaConfig;
+import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.time.Duration;

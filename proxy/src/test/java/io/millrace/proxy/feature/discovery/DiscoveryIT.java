@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.PoolSpec;
+import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.node.UpgradedNode;
 import io.millrace.proxy.testing.Await;

@@ -9,7 +9,7 @@ import io.millrace.gtm.zone.StaticRecord;
 import io.millrace.gtm.zone.Zones;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ConfigReaderTest;
-import io.millrace.proxy.config.LogTarget;
+import io.millrace.proxy.config.value.LogTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

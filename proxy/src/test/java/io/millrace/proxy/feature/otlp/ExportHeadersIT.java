@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.otlp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.SecretHeaders;
+import io.millrace.proxy.config.value.SecretHeaders;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CapturedLog;

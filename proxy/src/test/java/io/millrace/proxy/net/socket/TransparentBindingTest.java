@@ -2,7 +2,7 @@ package io.millrace.proxy.net.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.healthcheck.probe.CaFile;
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.Origin;
+import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;

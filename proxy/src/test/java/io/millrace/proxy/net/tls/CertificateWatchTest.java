@@ -3,10 +3,10 @@ package io.millrace.proxy.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.ClientAuthConfig;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.Certificates;

@@ -3,11 +3,11 @@ package io.millrace.proxy.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.ClientAuthConfig;
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.PoolTlsConfig;
-import io.millrace.proxy.config.TlsProfile;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.tls.PoolTlsConfig;
+import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.netty.buffer.ByteBufAllocator;

@@ -3,9 +3,9 @@ package io.millrace.proxy.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.ClientAuthConfig;
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.feature.acme.AcmeNames;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;

@@ -2,8 +2,8 @@ package io.millrace.proxy.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.Origin;
+import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.OcspAnswers;
 import io.netty.pkitesting.X509Bundle;

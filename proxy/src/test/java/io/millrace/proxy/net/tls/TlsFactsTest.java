@@ -3,8 +3,8 @@ package io.millrace.proxy.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.config.ClientAuthConfig;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RevocationLists;

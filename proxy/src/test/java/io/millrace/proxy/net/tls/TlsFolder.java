@@ -2,14 +2,14 @@ package io.millrace.proxy.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.CertificateFiles;
-import io.millrace.proxy.config.ClientAuthConfig;
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.Origin;
-import io.millrace.proxy.config.TicketConfig;
 import io.millrace.proxy.config.TlsConfig;
-import io.millrace.proxy.config.TlsProfile;
-import io.millrace.proxy.config.UnknownNames;
+import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.tls.TicketConfig;
+import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.config.tls.UnknownNames;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslSessionContext;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.config.ClientAuthConfig;
-import io.millrace.proxy.config.FileRef;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RevocationLists;

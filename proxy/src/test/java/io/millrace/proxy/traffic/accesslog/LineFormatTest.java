@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.proxy.config.LogFormat;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.Ending.By;

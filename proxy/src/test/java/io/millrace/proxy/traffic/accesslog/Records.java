@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.Endpoints;
-import io.millrace.proxy.config.LogFormat;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Client;

@@ -2,8 +2,8 @@ package io.millrace.proxy.traffic.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.Cidr;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.Cidr;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -2,7 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.millrace.proxy.traffic.policy;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.config.Cidr;
+import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.testing.RequestHeads;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;

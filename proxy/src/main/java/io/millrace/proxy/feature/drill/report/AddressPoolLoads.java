@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.feature.capacity.Prediction;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.drill.report.DrillReport.AddressPoolLoad;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.feature.drill.DrillEnd;
 import io.millrace.proxy.feature.drill.DrillPlan;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.config.Workload;
-import io.millrace.proxy.config.Workload.Measure;
+import io.millrace.proxy.config.value.Workload;
+import io.millrace.proxy.config.value.Workload.Measure;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.DrillPlan;

@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.drill.report;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.Workload;
+import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.feature.capacity.Prediction;
 import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.links.LinkHeadroom;

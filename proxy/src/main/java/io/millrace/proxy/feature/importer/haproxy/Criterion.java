@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.RegexType;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.value.RegexType;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.config.EditableHeaders;
-import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.List;

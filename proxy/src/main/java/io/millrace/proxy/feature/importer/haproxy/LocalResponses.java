@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.UrlParts;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.value.UrlParts;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.config.Cidr;
+import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.feature.importer.core.Directive;
 import java.util.ArrayList;
 import java.util.Comparator;

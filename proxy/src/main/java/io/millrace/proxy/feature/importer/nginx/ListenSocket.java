@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.config.Cidr;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.Cidr;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;

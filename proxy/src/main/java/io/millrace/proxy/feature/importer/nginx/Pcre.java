@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.nginx;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.RegexType;
+import io.millrace.proxy.config.value.RegexType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Group;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Rest;

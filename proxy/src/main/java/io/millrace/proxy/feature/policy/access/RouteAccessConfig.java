@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.access;
 
 import io.millrace.proxy.config.AccessConfig;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.traffic.client.Networks;
 import java.net.InetAddress;
 import org.jspecify.annotations.NullMarked;

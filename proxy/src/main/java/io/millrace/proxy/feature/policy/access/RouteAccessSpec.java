@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.policy.access;
 
-import io.millrace.proxy.config.AccessSpec;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.AccessSpec;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;

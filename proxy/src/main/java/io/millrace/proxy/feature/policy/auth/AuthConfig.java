@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.MatchConfig;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.policy.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.proxy.config.LogPart;
+import io.millrace.proxy.config.value.LogPart;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.HashSet;

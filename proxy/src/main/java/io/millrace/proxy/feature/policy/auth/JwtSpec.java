@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.CaFileType;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.ListType;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.Variables;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.ListType;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.schema.Variables;
+import io.millrace.proxy.config.value.CaFileType;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;

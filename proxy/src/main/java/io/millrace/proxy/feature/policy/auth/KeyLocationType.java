@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.FileType;
-import io.millrace.proxy.config.IpLiteral;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Spot;
-import io.millrace.proxy.config.ValueType;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.ValueType;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileType;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.ListType;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.LogPart;
-import io.millrace.proxy.config.NodeKind;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Spot;
-import io.millrace.proxy.config.ValueType;
+import io.millrace.proxy.config.schema.ListType;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.NodeKind;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.ValueType;
+import io.millrace.proxy.config.value.LogPart;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

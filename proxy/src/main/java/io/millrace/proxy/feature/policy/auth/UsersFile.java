@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.FileLimits;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.SecretFileType;
+import io.millrace.proxy.config.schema.FileLimits;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.value.SecretFileType;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;

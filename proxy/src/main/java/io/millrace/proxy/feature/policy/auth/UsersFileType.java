@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.FileType;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.Spot;
-import io.millrace.proxy.config.ValueType;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.ValueType;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileType;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

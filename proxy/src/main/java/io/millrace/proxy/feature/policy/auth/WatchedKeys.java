@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.Refused;
+import io.millrace.proxy.config.schema.Refused;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

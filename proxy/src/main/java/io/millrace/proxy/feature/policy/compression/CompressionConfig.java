@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import java.util.List;
 import java.util.stream.Collectors;

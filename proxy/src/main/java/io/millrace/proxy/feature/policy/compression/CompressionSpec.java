@@ -1,14 +1,14 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import io.millrace.proxy.config.KeepingOff;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.ListType;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.OffOr;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.KeepingOff;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.ListType;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.OffOr;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.traffic.policy.PlanBuilder;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.concurrency;
 
-import io.millrace.proxy.config.KeyOn;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.KeyOn;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import org.jspecify.annotations.NullMarked;
 

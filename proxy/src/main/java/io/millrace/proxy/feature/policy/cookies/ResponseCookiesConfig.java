@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.cookies;
 
 import io.millrace.proxy.config.CookieConfig.SameSite;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.errorpages;
 
-import io.millrace.proxy.config.MediaTypes;
+import io.millrace.proxy.config.value.MediaTypes;
 import io.millrace.proxy.feature.policy.errorpages.ErrorPagesConfig.Page;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.errorpages;
 
-import io.millrace.proxy.config.FileRef;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.FileRef;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;

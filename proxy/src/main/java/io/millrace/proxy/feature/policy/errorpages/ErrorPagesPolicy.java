@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.errorpages;
 
-import io.millrace.proxy.config.Key;
+import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;

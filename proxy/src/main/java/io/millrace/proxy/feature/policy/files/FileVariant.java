@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.config.MediaTypes;
+import io.millrace.proxy.config.value.MediaTypes;
 import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
 import io.millrace.proxy.feature.policy.files.FileVersion.Conditions;
 import io.millrace.proxy.net.loop.WallClock;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;

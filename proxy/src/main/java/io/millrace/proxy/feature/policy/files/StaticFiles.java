@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
-import io.millrace.proxy.config.PathForm;
+import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.Decision;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.policy.headers;
 
 import io.millrace.healthcheck.probe.Probe.StatusRange;
-import io.millrace.proxy.config.PolicyConfig;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.ValueTemplate;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

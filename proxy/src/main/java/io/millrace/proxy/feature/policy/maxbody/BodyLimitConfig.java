@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.maxbody;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import org.jspecify.annotations.NullMarked;
 
 /** The policy {@code max-body}. {@code bytes} is {@link #UNLIMITED} for {@code off}. */

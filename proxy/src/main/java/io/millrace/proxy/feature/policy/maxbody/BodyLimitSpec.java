@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.policy.maxbody;
 
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Keywords;
-import io.millrace.proxy.config.Quantities;
-import io.millrace.proxy.config.ScalarType;
-import io.millrace.proxy.config.Scalars;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Keywords;
+import io.millrace.proxy.config.schema.Quantities;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.traffic.policy.BodyLimit;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;

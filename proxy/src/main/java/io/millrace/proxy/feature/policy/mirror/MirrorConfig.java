@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.mirror;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.math.BigDecimal;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;

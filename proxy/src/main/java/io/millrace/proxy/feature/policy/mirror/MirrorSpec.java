@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.policy.mirror;
 
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.PolicySpec;
-import io.millrace.proxy.config.Portions;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Portions;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.PolicySpec;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;

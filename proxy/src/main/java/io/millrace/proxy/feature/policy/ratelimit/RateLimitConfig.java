@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import io.millrace.proxy.traffic.policy.LimitKey.By;
 import java.time.Duration;

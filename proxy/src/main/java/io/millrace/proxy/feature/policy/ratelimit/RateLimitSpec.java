@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.KeyOn;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.Quantities;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Refused;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.Values;
-import io.millrace.proxy.config.Variables;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Quantities;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.schema.Variables;
+import io.millrace.proxy.config.value.KeyOn;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;

@@ -2,8 +2,8 @@ package io.millrace.proxy.feature.policy.redirect;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.LogPart;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.value.LogPart;
+import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.policy.Escaping;
 import io.millrace.proxy.traffic.policy.PathChange;
 import io.millrace.proxy.traffic.policy.PathGroups;

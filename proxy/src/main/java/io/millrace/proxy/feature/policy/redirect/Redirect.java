@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.policy.redirect;
 
-import io.millrace.proxy.config.LogField;
-import io.millrace.proxy.config.LogPart;
-import io.millrace.proxy.config.MatchConfig;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.value.LogField;
+import io.millrace.proxy.config.value.LogPart;
+import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalAction;
 import io.millrace.proxy.traffic.policy.LocalResponse;

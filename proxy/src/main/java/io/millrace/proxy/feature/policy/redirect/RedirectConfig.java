@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.policy.redirect;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.ActionConfig;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.policy.ActionConfig;
+import io.millrace.proxy.config.value.ValueTemplate;
 import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

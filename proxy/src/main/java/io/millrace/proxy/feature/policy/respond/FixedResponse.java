@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.respond;
 
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.Escaping;
 import io.millrace.proxy.traffic.policy.LocalAction;

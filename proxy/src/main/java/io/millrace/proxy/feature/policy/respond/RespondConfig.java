@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.respond;
 
-import io.millrace.proxy.config.ActionConfig;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.policy.ActionConfig;
+import io.millrace.proxy.config.value.ValueTemplate;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;

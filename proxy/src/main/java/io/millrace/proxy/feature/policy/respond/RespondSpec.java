@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.policy.respond;
 
-import io.millrace.proxy.config.EditableHeaders;
-import io.millrace.proxy.config.ForeignVariables;
-import io.millrace.proxy.config.HeaderValuesType;
-import io.millrace.proxy.config.Key;
-import io.millrace.proxy.config.Located;
-import io.millrace.proxy.config.Reading;
-import io.millrace.proxy.config.Scalars;
-import io.millrace.proxy.config.Section;
-import io.millrace.proxy.config.ValueTemplate;
-import io.millrace.proxy.config.Values;
+import io.millrace.proxy.config.schema.ForeignVariables;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.value.EditableHeaders;
+import io.millrace.proxy.config.value.HeaderValuesType;
+import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.responserate;
 
-import io.millrace.proxy.config.BitRate;
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.BitRate;
 import org.jspecify.annotations.NullMarked;
 
 /** The policy {@code response-rate}. */

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.retries;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

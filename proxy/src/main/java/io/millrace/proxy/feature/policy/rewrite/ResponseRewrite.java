@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.policy.rewrite;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.traffic.http.Interception;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.Request;

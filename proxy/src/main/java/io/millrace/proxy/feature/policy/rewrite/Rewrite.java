@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.rewrite;
 
-import io.millrace.proxy.config.MatchConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.DotSegments;
 import io.millrace.proxy.traffic.policy.Escaping;

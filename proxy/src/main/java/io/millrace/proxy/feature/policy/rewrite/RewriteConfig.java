@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.policy.rewrite;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.PolicyConfig;
-import io.millrace.proxy.config.ValueTemplate;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.ValueTemplate;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;

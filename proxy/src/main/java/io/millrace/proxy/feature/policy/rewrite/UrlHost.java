@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.rewrite;
 
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.regex.Matcher;

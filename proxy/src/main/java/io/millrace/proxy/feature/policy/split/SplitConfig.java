@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.split;
 
-import io.millrace.proxy.config.ActionConfig;
+import io.millrace.proxy.config.policy.ActionConfig;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.timeouts;
 
-import io.millrace.proxy.config.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import java.time.Duration;
 import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;

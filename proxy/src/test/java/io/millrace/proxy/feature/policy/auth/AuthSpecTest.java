@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.auth;
 
-import io.millrace.proxy.config.GuardSpecsTest;
+import io.millrace.proxy.config.spec.GuardSpecsTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.policy.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.config.GuardSpecsTest;
+import io.millrace.proxy.config.spec.GuardSpecsTest;
 import io.millrace.proxy.testing.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;

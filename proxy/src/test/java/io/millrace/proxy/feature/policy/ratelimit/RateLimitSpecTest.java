@@ -3,8 +3,8 @@ package io.millrace.proxy.feature.policy.ratelimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReaderTest;
-import io.millrace.proxy.config.GuardSpecsTest;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.spec.GuardSpecsTest;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;

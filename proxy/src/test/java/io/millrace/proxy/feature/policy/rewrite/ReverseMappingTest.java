@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.policy.rewrite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.IpLiteral;
+import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Random;

@@ -1,0 +1,59 @@
+package io.millrace.proxy.config.policy;
+
+import java.net.InetAddress;
+import org.jspecify.annotations.NullMarked;
+
+/** The settings of one policy on a listener or route. */
+@NullMarked
+public interface PolicyConfig {
+
+    /** How a policy refuses requests. */
+    enum Protection {
+        NONE,
+        /** Limits the rate of requests, or their number at one time. */
+        RATE_LIMIT,
+        /** Refuses some clients, or all. */
+        DENY,
+        /** Admits only known addresses. */
+        ALLOW,
+        /** Admits only known users. */
+        AUTHENTICATION
+    }
+
+    /** One line for {@code check --explain} that starts with the policy's key. It contains no secret. */
+    String describe();
+
+    /** That line for one client, with the verdict if the address decides it. */
+    default String describe(InetAddress client) {
+        return describe();
+    }
+
+    default Protection protection() {
+        return Protection.NONE;
+    }
+
+    /** Whether it refuses some requests, so that no other spelling of a path may lead around its route. */
+    default boolean protects() {
+        return protection() != Protection.NONE;
+    }
+
+    /** For a policy that protects: a value that is equal on two routes if a request that passes one passes both. */
+    default Object check(MatchConfig route) {
+        return this;
+    }
+
+    /** Whether it only exempts a route from the listener's policy. It is then not compiled. */
+    default boolean isOff() {
+        return false;
+    }
+
+    /** Its edits of forwarded headers, as text that is equal in every process. It may contain secrets. */
+    default String requestEdits() {
+        return "";
+    }
+
+    /** Whether it replaces the path prefix that the route matched. */
+    default boolean replacesPrefix() {
+        return false;
+    }
+}

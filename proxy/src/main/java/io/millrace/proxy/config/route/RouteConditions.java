@@ -1,0 +1,123 @@
+package io.millrace.proxy.config.route;
+
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.Scheme;
+import io.millrace.proxy.config.policy.TextPart;
+import io.millrace.proxy.config.policy.ValueMatch;
+import io.millrace.proxy.config.value.Cidr;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a route asks of a request beside host and path, compared with what other routes ask. */
+@NullMarked
+public record RouteConditions(
+        List<String> methods,
+        List<ValueMatch> headers,
+        List<ValueMatch> query,
+        @Nullable Scheme scheme,
+        List<Cidr> sources,
+        List<MatchConfig> not) {
+
+    public static RouteConditions of(MatchConfig match) {
+        return new RouteConditions(
+                match.methods(), match.headers(), match.query(), match.scheme(), match.sources(), match.not());
+    }
+
+    boolean isEmpty() {
+        return methods.isEmpty()
+                && headers.isEmpty()
+                && query.isEmpty()
+                && scheme == null
+                && sources.isEmpty()
+                && not.isEmpty();
+    }
+
+    /** A measure of the work of a comparison; at least 1. */
+    long size() {
+        long size = 1L + methods.size() + sources.size() + 16L * not.size();
+        for (List<ValueMatch> matches : List.of(headers, query)) {
+            for (ValueMatch match : matches) {
+                size += 4 + match.values().size();
+            }
+        }
+        return size;
+    }
+
+    /** True only if every request that meets these conditions meets the others. */
+    boolean imply(RouteConditions others) {
+        return (others.methods.isEmpty() || (!methods.isEmpty() && others.methods.containsAll(methods)))
+                && imply(headers, others.headers)
+                && imply(query, others.query)
+                && (others.scheme == null || others.scheme == scheme)
+                && (others.sources.isEmpty() || (!sources.isEmpty() && others.sources.containsAll(sources)))
+                && not.containsAll(others.not);
+    }
+
+    /** The conditions of requests that meet both; null if an ordinary request cannot, or if that is unknown. */
+    @Nullable
+    RouteConditions and(RouteConditions others) {
+        List<String> common = methods.isEmpty()
+                ? others.methods
+                : methods.stream()
+                        .filter(method -> others.methods.isEmpty() || others.methods.contains(method))
+                        .toList();
+        if ((common.isEmpty() && !methods.isEmpty())
+                || exclude(headers, others.headers)
+                || exclude(query, others.query)
+                || (scheme != null && others.scheme != null && scheme != others.scheme)
+                || (!sources.isEmpty() && !others.sources.isEmpty() && !sources.equals(others.sources))
+                || !not.isEmpty()
+                || !others.not.isEmpty()) {
+            return null;
+        }
+        return new RouteConditions(
+                common,
+                Stream.concat(headers.stream(), others.headers.stream()).toList(),
+                Stream.concat(query.stream(), others.query.stream()).toList(),
+                scheme == null ? others.scheme : scheme,
+                sources.isEmpty() ? others.sources : sources,
+                List.of());
+    }
+
+    /** One case for each method, since several routes may share the methods between them. */
+    List<RouteConditions> byMethod() {
+        return methods.size() < 2
+                ? List.of(this)
+                : methods.stream()
+                        .map(method -> new RouteConditions(List.of(method), headers, query, scheme, sources, not))
+                        .toList();
+    }
+
+    private static boolean imply(List<ValueMatch> given, List<ValueMatch> wanted) {
+        return wanted.isEmpty()
+                || wanted.stream().allMatch(other -> given.stream().anyMatch(one -> implies(one, other)));
+    }
+
+    private static boolean implies(ValueMatch one, ValueMatch other) {
+        if (!one.name().equals(other.name()) || one.present() != other.present()) {
+            return false;
+        }
+        return one.equals(other)
+                || (other.values().isEmpty() && other.regex() == null)
+                || (!one.values().isEmpty()
+                        && (one.part() == other.part() || one.part() == TextPart.WHOLE)
+                        && one.items() == other.items()
+                        && (other.ignoreCase() || !one.ignoreCase())
+                        && other.values().containsAll(one.values()));
+    }
+
+    private static boolean exclude(List<ValueMatch> some, List<ValueMatch> others) {
+        return some.stream()
+                .anyMatch(one ->
+                        others.stream().anyMatch(other -> one.name().equals(other.name()) && !shareAValue(one, other)));
+    }
+
+    private static boolean shareAValue(ValueMatch one, ValueMatch other) {
+        return implies(one, other)
+                || implies(other, one)
+                || (!one.items() && !other.items() && !Collections.disjoint(one.values(), other.values()));
+    }
+}

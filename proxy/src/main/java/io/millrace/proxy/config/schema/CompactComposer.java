@@ -1,0 +1,169 @@
+package io.millrace.proxy.config.schema;
+
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.comments.CommentLine;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.Parser;
+
+/**
+ * Builds YAML nodes that take about a quarter of the usual memory. A node keeps its line and column in place of two marks,
+ * which also hold on to the text, and repeated words share one string. Nodes with an anchor stay as they are, since
+ * aliases refer to them.
+ */
+@NullMarked
+final class CompactComposer extends Composer {
+    private static final int[] NO_TEXT = {};
+
+    /** The word last seen with each hash. */
+    private final @Nullable String[] words = new String[4096];
+
+    CompactComposer(LoadSettings settings, Parser parser) {
+        super(settings, parser);
+    }
+
+    @Override
+    protected Node composeScalarNode(Optional<Anchor> anchor, List<CommentLine> comments) {
+        Node node = super.composeScalarNode(anchor, comments);
+        return anchor.isEmpty() && node instanceof ScalarNode scalar
+                ? new Scalar(scalar.getTag(), shared(scalar.getValue()), scalar.getScalarStyle(), positionOf(scalar))
+                : node;
+    }
+
+    @Override
+    protected SequenceNode composeSequenceNode(Optional<Anchor> anchor) {
+        SequenceNode node = super.composeSequenceNode(anchor);
+        return anchor.isEmpty() ? new Sequence(node) : node;
+    }
+
+    @Override
+    protected Node composeMappingNode(Optional<Anchor> anchor) {
+        Node node = super.composeMappingNode(anchor);
+        return anchor.isEmpty() && node instanceof MappingNode mapping ? new Mapping(mapping) : node;
+    }
+
+    private String shared(String word) {
+        int slot = word.hashCode() & (words.length - 1);
+        String known = words[slot];
+        if (known != null && known.equals(word)) {
+            return known;
+        }
+        words[slot] = word;
+        return word;
+    }
+
+    private static long positionOf(Node node) {
+        Mark mark = node.getStartMark().orElseThrow();
+        return ((long) mark.getLine() << 32) | mark.getColumn();
+    }
+
+    private static Optional<Mark> markAt(long position) {
+        return Optional.of(new Mark("", 0, (int) (position >>> 32), (int) position, NO_TEXT, 0));
+    }
+
+    private static final class Scalar extends ScalarNode {
+        private final long position;
+
+        Scalar(Tag tag, String value, ScalarStyle style, long position) {
+            super(tag, value, style);
+            this.position = position;
+        }
+
+        @Override
+        public Optional<Mark> getStartMark() {
+            return markAt(position);
+        }
+    }
+
+    private static final class Sequence extends SequenceNode {
+        private final long position;
+
+        Sequence(SequenceNode node) {
+            super(
+                    node.getTag(),
+                    node.isResolved(),
+                    List.copyOf(node.getValue()),
+                    node.getFlowStyle(),
+                    Optional.empty(),
+                    Optional.empty());
+            position = positionOf(node);
+        }
+
+        @Override
+        public Optional<Mark> getStartMark() {
+            return markAt(position);
+        }
+    }
+
+    private static final class Mapping extends MappingNode {
+        private final long position;
+
+        Mapping(MappingNode node) {
+            super(
+                    node.getTag(),
+                    node.isResolved(),
+                    Entries.of(node.getValue()),
+                    node.getFlowStyle(),
+                    Optional.empty(),
+                    Optional.empty());
+            position = positionOf(node);
+        }
+
+        @Override
+        public Optional<Mark> getStartMark() {
+            return markAt(position);
+        }
+    }
+
+    /** The entries of a mapping whose keys are all plain words. Their key nodes are made anew for each access. */
+    private static final class Entries extends AbstractList<NodeTuple> {
+        private final String[] keys;
+        private final long[] keyPositions;
+        private final Node[] values;
+
+        private Entries(int size) {
+            keys = new String[size];
+            keyPositions = new long[size];
+            values = new Node[size];
+        }
+
+        static List<NodeTuple> of(List<NodeTuple> tuples) {
+            Entries entries = new Entries(tuples.size());
+            for (int i = 0; i < tuples.size(); i++) {
+                if (!(tuples.get(i).getKeyNode() instanceof Scalar key
+                        && key.isPlain()
+                        && key.getTag().equals(Tag.STR))) {
+                    return List.copyOf(tuples);
+                }
+                entries.keys[i] = key.getValue();
+                entries.keyPositions[i] = key.position;
+                entries.values[i] = tuples.get(i).getValueNode();
+            }
+            return entries;
+        }
+
+        @Override
+        public NodeTuple get(int index) {
+            return new NodeTuple(
+                    new Scalar(Tag.STR, keys[index], ScalarStyle.PLAIN, keyPositions[index]), values[index]);
+        }
+
+        @Override
+        public int size() {
+            return keys.length;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.millrace.proxy.config.schema;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How large a configuration file may be. The limits are lower where the heap is small, so that a huge file is an error
+ * and does not end a running node at a reload.
+ */
+@NullMarked
+public final class FileLimits {
+    static final int MAX_MEBIBYTES = 32;
+    static final int MAX_NODES = 2_000_000;
+
+    /** The most characters that the YAML scanner may look ahead: a word, a comment or a line of a block scalar. */
+    static final int MAX_LOOKAHEAD = 2 << 20;
+
+    /** The text is held as bytes, as a string and, briefly, as chars; beside it are the nodes and the active state. */
+    private static final int HEAP_PER_BYTE = 12;
+
+    /** The objects take some 15 times their text, and a reload holds the old ones too. */
+    private static final int HEAP_PER_LIST_BYTE = 64;
+
+    private static final int HEAP_PER_NODE = 160;
+    private static final long HEAP = Runtime.getRuntime().maxMemory();
+
+    private FileLimits() {}
+
+    public static int bytes() {
+        return mebibytes() << 20;
+    }
+
+    /** The most keys, values and aliases as written. */
+    static int nodes() {
+        return (int) Math.min(MAX_NODES, Math.max(Reading.MAX_VALUES, HEAP / HEAP_PER_NODE / 10_000 * 10_000));
+    }
+
+    /** The size limit of a file that is parsed into many small objects, such as users or revoked certificates. */
+    public static int listKibibytes(int ceiling) {
+        return (int) Math.min(ceiling, (HEAP / HEAP_PER_LIST_BYTE) >> 10);
+    }
+
+    public static String tooManyBytes() {
+        return "is larger than " + mebibytes() + " MiB (expected: a configuration file"
+                + heapHint(mebibytes() < MAX_MEBIBYTES) + ")";
+    }
+
+    static String tooManyNodes(int limit) {
+        return "too many values (expected: at most " + limit + heapHint(limit == nodes() && limit < MAX_NODES) + ")";
+    }
+
+    private static int mebibytes() {
+        return (int) Math.min(MAX_MEBIBYTES, Math.max(1, (HEAP / HEAP_PER_BYTE) >> 20));
+    }
+
+    private static String heapHint(boolean limitedByHeap) {
+        return limitedByHeap ? "; a larger Java heap allows more" : "";
+    }
+}

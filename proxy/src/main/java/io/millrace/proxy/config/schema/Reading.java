@@ -1,0 +1,193 @@
+package io.millrace.proxy.config.schema;
+
+import io.millrace.proxy.config.ConfigProblem;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/**
+ * One pass over one file: the problems found so far and the values it may still look at.
+ *
+ * <p>Limits: the first 100 problems are kept, the others counted; aliases let a small file name more values than it
+ * holds, so every value that is looked at counts, and nothing is read after {@value #MAX_VALUES}. The address pools and
+ * services of {@code gtm} are kept in a compact form, and have a larger limit of their own.
+ */
+public final class Reading {
+    static final int MAX_PROBLEMS = 100;
+    public static final int MAX_VALUES = 150_000;
+
+    private static final Comparator<ConfigProblem> FILE_ORDER =
+            Comparator.comparingInt(ConfigProblem::line).thenComparingInt(ConfigProblem::column);
+
+    private final String file;
+    private final List<ConfigProblem> problems = new ArrayList<>();
+    private final Set<Node> hidden = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Node, Object> shown = new IdentityHashMap<>();
+    private final List<ConfigProblem> warnings = new ArrayList<>();
+    private final Map<Spot, String> schemes = new HashMap<>();
+    private final Map<Path, byte[]> pages = new HashMap<>();
+    private final Map<Class<?>, Object> states = new HashMap<>();
+    private final Variables variables;
+    private int leftOut;
+    private int values;
+    private int maxValues = MAX_VALUES;
+
+    public Reading(String file, Map<String, String> environment) {
+        this.file = file;
+        this.variables = new Variables(environment);
+    }
+
+    /** The text of a scalar with its variables expanded; null after reporting a variable that has no value. */
+    public String expandOrNull(ScalarNode node, Variables.Scope scope, String path) {
+        try {
+            String text = variables.expand(node.getValue(), scope);
+            if (!text.equals(node.getValue())) {
+                show(node, text);
+            }
+            return text;
+        } catch (Refused refused) {
+            refuse(Spot.of(node, path), refused, node.getValue());
+            return null;
+        }
+    }
+
+    /** Reports a value that is accepted but probably a mistake. The first 100 are kept. */
+    public void warn(Spot spot, String message) {
+        if (warnings.size() < MAX_PROBLEMS) {
+            warnings.add(origin(spot).problem(message));
+        }
+    }
+
+    /** In the order of the file, each once. */
+    public List<ConfigProblem> warnings() {
+        return warnings.stream().distinct().sorted(FILE_ORDER).toList();
+    }
+
+    /** A file by its name, which is taken from the folder of this one. */
+    public Path beside(String name) {
+        Path folder = Path.of(file).getParent();
+        return folder == null ? Path.of(name) : folder.resolve(name);
+    }
+
+    /** What a value type remembers while this file is read. It is created on first use. */
+    public <T> T state(Class<T> type, Supplier<T> initial) {
+        return type.cast(states.computeIfAbsent(type, unused -> initial.get()));
+    }
+
+    /** The error pages read so far. Thousands of routes may name the same file. */
+    public Map<Path, byte[]> pages() {
+        return pages;
+    }
+
+    /** A spot in this file, for problems that are found after the reading. */
+    public Origin origin(Spot spot) {
+        return new Origin(file, spot.line(), spot.column(), spot.path());
+    }
+
+    /** A problem with the file as a whole. */
+    public void refuseFile(String message) {
+        add(new ConfigProblem(file, 0, 0, "", message));
+    }
+
+    /** A problem at a mark, without a path. */
+    public void refuse(Mark mark, String message) {
+        add(new ConfigProblem(file, mark.getLine() + 1, mark.getColumn() + 1, "", message));
+    }
+
+    /** A problem with the value at a spot. */
+    public void refuse(Spot spot, String message) {
+        add(new ConfigProblem(file, spot.line(), spot.column(), spot.path(), message));
+    }
+
+    /** A problem with the text at a spot; its message is only made when it will be kept. */
+    public void refuse(Spot spot, Refused refused, String value) {
+        if (problems.size() < MAX_PROBLEMS) {
+            refuse(spot, refused.messageAt(spot.path(), value));
+        } else {
+            leftOut++;
+        }
+    }
+
+    /** Whether one more value may be looked at; the first refusal is a problem at that value. */
+    public boolean tryVisit(Node node, String path) {
+        values++;
+        if (values == maxValues + 1) {
+            refuse(
+                    Spot.of(node, path),
+                    "too many values once aliases are followed (expected: at most " + maxValues + ")");
+        }
+        return values <= maxValues;
+    }
+
+    /** Runs a part of the reading whose values count against {@link FileLimits#nodes} and not against the usual limit. */
+    public void withLargeLimit(Runnable part) {
+        int outside = values;
+        if (outside > MAX_VALUES) {
+            return;
+        }
+        values = 0;
+        maxValues = FileLimits.nodes();
+        part.run();
+        values = outside;
+        maxValues = MAX_VALUES;
+    }
+
+    /** Notes that the value of a node is nobody's business. */
+    public void hide(Node node) {
+        hidden.add(node);
+    }
+
+    /** Notes what the admin API shows for a scalar in place of its text. */
+    public void show(Node node, Object value) {
+        shown.put(node, value);
+    }
+
+    public Object shown(ScalarNode node) {
+        return shown.getOrDefault(node, node.getValue());
+    }
+
+    public boolean hidden(Node node) {
+        return hidden.contains(node);
+    }
+
+    /** Notes that the address at a spot was written as a URL. */
+    public void noteScheme(Spot spot, String scheme) {
+        schemes.put(spot, scheme);
+    }
+
+    public String schemeOrNull(Spot spot) {
+        return schemes.get(spot);
+    }
+
+    public boolean clean() {
+        return problems.isEmpty();
+    }
+
+    /** In the order of the file, with one last entry that counts those left out. */
+    public List<ConfigProblem> problems() {
+        List<ConfigProblem> sorted = new ArrayList<>(problems);
+        sorted.sort(FILE_ORDER);
+        if (leftOut > 0) {
+            sorted.add(new ConfigProblem(file, 0, 0, "", "and " + leftOut + " more problems"));
+        }
+        return List.copyOf(sorted);
+    }
+
+    private void add(ConfigProblem problem) {
+        if (problems.size() < MAX_PROBLEMS) {
+            problems.add(problem);
+        } else {
+            leftOut++;
+        }
+    }
+}

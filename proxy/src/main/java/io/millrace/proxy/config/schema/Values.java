@@ -1,0 +1,81 @@
+package io.millrace.proxy.config.schema;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The values of a section by key; what the file does not say is the key's default. */
+public final class Values {
+    public static final Values NONE = new Values(Map.of());
+
+    private final Map<String, Located<?>> byName;
+    /** Defaults that follow another value of this section, by the name of their key. */
+    private final Map<String, Object> defaults;
+    /** The names of the sections that the file sets to {@code off}. They have no value, as if they were left out. */
+    private final Set<String> switchedOff;
+
+    /** The values by the name of their key, each of its key's type, as {@link Section} makes sure. */
+    public Values(Map<String, Located<?>> byName) {
+        this(byName, Set.of());
+    }
+
+    public Values(Map<String, Located<?>> byName, Set<String> switchedOff) {
+        this(byName, Map.of(), switchedOff);
+    }
+
+    private Values(Map<String, Located<?>> byName, Map<String, Object> defaults, Set<String> switchedOff) {
+        this.byName = byName;
+        this.defaults = defaults;
+        this.switchedOff = switchedOff;
+    }
+
+    /** The value or its default; null without either and for a value that was refused. */
+    @SuppressWarnings("unchecked")
+    public <T> T of(Key<T> key) {
+        Located<T> located = located(key);
+        return located == null ? (T) defaults.getOrDefault(key.name(), key.defaultValue()) : located.value();
+    }
+
+    /** The items of a list, none when there is no list. */
+    public <T> List<Located<T>> items(Key<List<Located<T>>> key) {
+        List<Located<T>> items = of(key);
+        return items == null ? List.of() : items;
+    }
+
+    /** What the file says; null when it says nothing. */
+    @SuppressWarnings("unchecked")
+    public <T> Located<T> located(Key<T> key) {
+        return (Located<T>) byName.get(key.name());
+    }
+
+    /** A copy in which {@code key} has {@code value}. */
+    public <T> Values with(Key<T> key, Located<T> value) {
+        Map<String, Located<?>> copy = new HashMap<>(byName);
+        copy.put(key.name(), value);
+        return new Values(copy, defaults, switchedOff);
+    }
+
+    /** A copy in which {@code key} is not set. */
+    public Values without(Key<?> key) {
+        Map<String, Located<?>> copy = new HashMap<>(byName);
+        copy.remove(key.name());
+        return new Values(copy, defaults, switchedOff);
+    }
+
+    /** A copy in which {@code key} has another default. */
+    public <T> Values withDefault(Key<T> key, T value) {
+        Map<String, Object> copy = new HashMap<>(defaults);
+        copy.put(key.name(), value);
+        return new Values(byName, copy, switchedOff);
+    }
+
+    /** Whether the file sets a section to {@code off}, which matters where leaving it out would inherit another. */
+    public boolean isOff(Key<?> key) {
+        return switchedOff.contains(key.name());
+    }
+
+    public boolean says(Key<?> key) {
+        return byName.containsKey(key.name());
+    }
+}

@@ -1,0 +1,248 @@
+package io.millrace.proxy.config.schema;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
+
+/**
+ * The YAML 1.2 nodes of a text, with line and column; plain words have the types of JSON, and merge keys are resolved.
+ *
+ * <p>Limits: nesting of {@value #MAX_DEPTH} and {@link FileLimits#nodes} nodes; parsing stops there, so neither the
+ * stack nor the heap grows with what is behind. Aliases are references to one node and cost nothing here.
+ */
+public final class YamlTree {
+    public static final int MAX_DEPTH = 32;
+
+    /** The library copies what it holds of a long word each time it reads on, so it had better read much at a time. */
+    private static final int READ_CHARACTERS = 64 * 1024;
+
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?md)^[^#\"'\\n\\xA0]*+\\xA0");
+
+    private static final LoadSettings SETTINGS = LoadSettings.builder()
+            .setSchema(new QuickJsonSchema())
+            .setAllowNonScalarKeys(true)
+            .setCodePointLimit(Integer.MAX_VALUE)
+            .setMaxAliasesForCollections(FileLimits.MAX_NODES)
+            .setBufferSize(READ_CHARACTERS)
+            .build();
+
+    private YamlTree() {}
+
+    /**
+     * The root node; null when there is none, in which case the reading knows why. The message for an empty file names
+     * the keys of {@code expected}.
+     */
+    public static Node parseOrNull(String text, Section expected, Reading reading) {
+        try {
+            BoundedParser parser = parser(text);
+            Node root = onlyDocumentOrNull(new CompactComposer(SETTINGS, parser), expected, reading);
+            boolean mayMerge = root != null && text.contains("<<");
+            return mayMerge && !MergeKeys.resolve(root, parser.nodes, reading) ? null : root;
+        } catch (TooMuch tooMuch) {
+            reading.refuse(tooMuch.mark, tooMuch.getMessage());
+        } catch (MarkedYamlEngineException malformed) {
+            Mark mark = malformed.getProblemMark().or(malformed::getContextMark).orElseGet(() -> markOf(text, 0));
+            reading.refuse(mark, malformed(malformed, mark, text));
+        } catch (ReaderException character) {
+            reading.refuse(markOf(text, character.getPosition()), notText(character.getCodePoint()));
+        } catch (YamlEngineException malformed) {
+            reading.refuseFile("is not YAML: " + Refused.quoted(String.valueOf(malformed.getMessage())));
+        }
+        return null;
+    }
+
+    /** Whether the text is YAML and has {@code character} in no key or value. */
+    static boolean hasOnlyInComments(String text, char character) {
+        try {
+            for (Parser parser = parser(text); parser.hasNext(); ) {
+                if (parser.next() instanceof ScalarEvent scalar
+                        && scalar.getValue().indexOf(character) >= 0) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (TooMuch | YamlEngineException malformed) {
+            return false;
+        }
+    }
+
+    private static BoundedParser parser(String text) {
+        // Only a large section can use more values, so a file without one stops early.
+        boolean large = Extensions.of(FeatureSpec.class).stream()
+                .map(FeatureSpec::largeKey)
+                .anyMatch(key -> key != null && text.contains(key.name()));
+        int maxNodes = large ? FileLimits.nodes() : Reading.MAX_VALUES;
+        return new BoundedParser(new ParserImpl(SETTINGS, new BoundedText(text).stream), maxNodes);
+    }
+
+    /** Empty documents, such as the one after a final {@code ---}, do not count. */
+    private static Node onlyDocumentOrNull(Composer documents, Section expected, Reading reading) {
+        Node root = null;
+        while (documents.hasNext()) {
+            Node document = documents.next();
+            if (NodeKind.empty(document)) {
+                continue;
+            }
+            if (root != null) {
+                reading.refuse(Spot.of(document, ""), "a second YAML document (expected: one; remove the --- above)");
+                return null;
+            }
+            root = document;
+        }
+        if (root == null) {
+            reading.refuseFile("is empty (expected: " + expected.expected() + ")");
+        }
+        return root;
+    }
+
+    private static String malformed(MarkedYamlEngineException malformed, Mark mark, String text) {
+        String line = lineAt(mark, text);
+        if (line.indexOf('\t') >= 0 && line.substring(0, line.indexOf('\t')).isBlank()) {
+            return "tab in the indentation (expected: spaces)";
+        }
+        String hint = QuotingHints.forLine(line);
+        if (hint.isEmpty()) {
+            hint = malformed
+                    .getContextMark()
+                    .map(start -> QuotingHints.forLine(lineAt(start, text)))
+                    .orElse("");
+        }
+        return "not YAML: " + Refused.printable(context(malformed) + malformed.getProblem()) + hint;
+    }
+
+    private static String lineAt(Mark mark, String text) {
+        return text.lines().skip(mark.getLine()).findFirst().orElse("");
+    }
+
+    /** Points out the first no-break space outside comments. Text copied from web pages has them, and they look right. */
+    public static void refuseNoBreakSpace(String text, Reading reading) {
+        Matcher found = NO_BREAK_SPACE.matcher(text);
+        if (found.find()) {
+            reading.refuse(
+                    markOf(text, text.codePointCount(0, found.end() - 1)),
+                    "no-break space U+00A0 (expected: an ordinary space)");
+        }
+    }
+
+    private static String context(MarkedYamlEngineException malformed) {
+        return malformed
+                .getContextMark()
+                .map(mark -> malformed.getContext() + " from line " + (mark.getLine() + 1) + ", ")
+                .orElse("");
+    }
+
+    private static String notText(int codePoint) {
+        return String.format("control character U+%04X (expected: text)", codePoint);
+    }
+
+    private static Mark markOf(String text, int position) {
+        String before = text.substring(0, text.offsetByCodePoints(0, position));
+        int line = (int) before.chars().filter(c -> c == '\n').count();
+        int column = before.codePointCount(before.lastIndexOf('\n') + 1, before.length());
+        return new Mark("", position, line, column, new int[0], 0);
+    }
+
+    /** The scanner keeps all that it looks ahead at, and copies it for each further read, so that has a limit. */
+    private static final class BoundedText extends StringReader {
+        private final StreamReader stream = new StreamReader(SETTINGS, this);
+        private int codePoints;
+
+        BoundedText(String text) {
+            super(text);
+        }
+
+        @Override
+        public int read(char[] into, int offset, int length) throws IOException {
+            if (codePoints - stream.getIndex() > FileLimits.MAX_LOOKAHEAD) {
+                throw new TooMuch(
+                        "word or line too long (expected: at most " + FileLimits.MAX_LOOKAHEAD + " characters)",
+                        stream.getMark().orElseThrow());
+            }
+            int count = super.read(into, offset, length);
+            codePoints += count < 0 ? 0 : Character.codePointCount(into, offset, count);
+            return count;
+        }
+    }
+
+    /** A parser that stops at the limits of nesting and size. */
+    private static final class BoundedParser implements Parser {
+        private final Parser parser;
+        private final int maxNodes;
+        private int depth;
+        private int nodes;
+
+        BoundedParser(Parser parser, int maxNodes) {
+            this.maxNodes = maxNodes;
+            this.parser = parser;
+        }
+
+        @Override
+        public boolean checkEvent(Event.ID choice) {
+            return parser.checkEvent(choice);
+        }
+
+        @Override
+        public Event peekEvent() {
+            return parser.peekEvent();
+        }
+
+        @Override
+        public boolean hasNext() {
+            return parser.hasNext();
+        }
+
+        @Override
+        public Event next() {
+            Event event = parser.next();
+            switch (event.getEventId()) {
+                case SequenceStart, MappingStart -> opened(event);
+                case SequenceEnd, MappingEnd -> depth--;
+                case Scalar, Alias -> counted(event);
+                case StreamStart, StreamEnd, DocumentStart, DocumentEnd, Comment -> {}
+            }
+            return event;
+        }
+
+        private void opened(Event event) {
+            depth++;
+            if (depth > MAX_DEPTH) {
+                throw new TooMuch("nested too deeply (expected: at most " + MAX_DEPTH + " levels)", event);
+            }
+            counted(event);
+        }
+
+        private void counted(Event event) {
+            nodes++;
+            if (nodes > maxNodes) {
+                throw new TooMuch(FileLimits.tooManyNodes(maxNodes), event);
+            }
+        }
+    }
+
+    /** The end of parsing at a limit. */
+    private static final class TooMuch extends RuntimeException {
+        private final transient Mark mark;
+
+        TooMuch(String message, Event event) {
+            this(message, event.getStartMark().orElseThrow());
+        }
+
+        TooMuch(String message, Mark mark) {
+            super(message, null, false, false);
+            this.mark = mark;
+        }
+    }
+}

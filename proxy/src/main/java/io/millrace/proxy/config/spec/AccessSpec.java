@@ -1,0 +1,54 @@
+package io.millrace.proxy.config.spec;
+
+import io.millrace.proxy.config.AccessConfig;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.value.Cidr;
+import io.millrace.proxy.config.value.NetworkList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The keys of {@code access} of a listener or route. */
+public final class AccessSpec {
+    private static final int MAX_BLOCKS = 20_000;
+
+    private static final Key<List<Located<Cidr>>> ALLOW = Key.optional(
+            "allow",
+            NetworkList.ofBlocks(1, MAX_BLOCKS),
+            "all clients",
+            "Client addresses or CIDR blocks that may connect. If set, all others are denied");
+    private static final Key<List<Located<Cidr>>> DENY = Key.optional(
+            "deny",
+            NetworkList.ofBlocks(0, MAX_BLOCKS),
+            "none",
+            "Client addresses or CIDR blocks that may not connect. The longest matching prefix of allow and deny"
+                    + " wins");
+
+    public static final Section SECTION = new Section(List.of(ALLOW, DENY), Map.of("minProperties", 1));
+
+    private AccessSpec() {}
+
+    /** Null where everybody may connect. */
+    public static AccessConfig buildOrNull(Values access) {
+        return access == null ? null : new AccessConfig(blocks(access, ALLOW), blocks(access, DENY));
+    }
+
+    private static List<Cidr> blocks(Values access, Key<List<Located<Cidr>>> key) {
+        return access.items(key).stream().map(Located::value).toList();
+    }
+
+    /** What is said means something, and no block is named twice. */
+    public static void check(Located<Values> access, Reading reading) {
+        if (!access.value().says(ALLOW) && !access.value().says(DENY)) {
+            reading.refuse(access.spot(), "empty access (expected: allow, deny or both)");
+        }
+        List<Located<Cidr>> blocks =
+                new ArrayList<>(CrossChecks.present(access.value().items(ALLOW)));
+        blocks.addAll(CrossChecks.present(access.value().items(DENY)));
+        CrossChecks.refuseRepeated("block", blocks, Cidr::toString, reading);
+    }
+}

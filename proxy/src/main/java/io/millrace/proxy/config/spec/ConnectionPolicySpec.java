@@ -1,0 +1,70 @@
+package io.millrace.proxy.config.spec;
+
+import io.millrace.proxy.config.ConnectionPolicy;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.OffOr;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The pool keys that make up a {@link ConnectionPolicy}. */
+@NullMarked
+final class ConnectionPolicySpec {
+
+    private static final Key<Duration> WINDOW = Key.withDefault(
+            "window",
+            Scalars.duration("100ms", "1m"),
+            "3s",
+            "How long to retry connects after an endpoint's first refusal, within connect-budget");
+    private static final Key<Integer> MAX_WAITING = Key.withDefault(
+            "max-waiting",
+            Scalars.whole(1, 100_000),
+            "1024",
+            "Maximum requests and connections that wait at once. Further ones are rejected");
+
+    static final Key<Values> CONNECT_RETRY = new Key<>(
+            "connect-retry",
+            new OffOr(new Section(List.of(WINDOW, MAX_WAITING))),
+            false,
+            Values.NONE,
+            null,
+            "Wait for a restarting endpoint when no other can be reached; off fails at once");
+    static final Key<Boolean> CLOSE_ON_DOWN = Key.withDefault(
+            "close-on-down",
+            Scalars.bool(),
+            "false",
+            "Close open connections and UDP flows to an endpoint when its health check marks it DOWN");
+
+    private ConnectionPolicySpec() {}
+
+    /** Raises the default {@code connect-budget} to the retry window that the file sets, which it would otherwise cut short. */
+    static Values budgetFollowsWindow(Values pool) {
+        Values retry = pool.of(CONNECT_RETRY);
+        Values timeouts = pool.of(PoolSpec.TIMEOUTS);
+        Duration window = retry == null ? null : retry.of(WINDOW);
+        Duration budget = timeouts == null ? null : timeouts.of(PoolSpec.CONNECT_BUDGET);
+        if (window == null || budget == null || window.compareTo(budget) <= 0) {
+            return pool;
+        }
+        Values raised = timeouts.withDefault(PoolSpec.CONNECT_BUDGET, window);
+        return pool.says(PoolSpec.TIMEOUTS)
+                ? pool.with(
+                        PoolSpec.TIMEOUTS,
+                        new Located<>(raised, pool.located(PoolSpec.TIMEOUTS).spot()))
+                : pool.withDefault(PoolSpec.TIMEOUTS, raised);
+    }
+
+    static ConnectionPolicy build(Values pool) {
+        Values retry = pool.of(CONNECT_RETRY);
+        return new ConnectionPolicy(
+                retry == null ? Duration.ZERO : retry.of(WINDOW),
+                retry == null ? 0 : retry.of(MAX_WAITING),
+                pool.of(CLOSE_ON_DOWN),
+                TcpKeepaliveSpec.build(pool.of(TcpKeepaliveSpec.OF_POOL)),
+                EndpointLimitsSpec.build(pool));
+    }
+}

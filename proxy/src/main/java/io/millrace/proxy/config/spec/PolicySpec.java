@@ -1,0 +1,191 @@
+package io.millrace.proxy.config.spec;
+
+import io.millrace.proxy.config.policy.Policies;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyKey;
+import io.millrace.proxy.config.policy.PolicyKey.Merge;
+import io.millrace.proxy.config.policy.PolicyKey.Phase;
+import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Values;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of all policies and actions in the list of features. */
+@NullMarked
+public final class PolicySpec {
+
+    /** By phase, and then in the order of the list. */
+    public static final List<PolicyKey<?, ?>> TYPES = Extensions.of(PolicyKey.class).stream()
+            .<PolicyKey<?, ?>>map(type -> type)
+            .sorted(Comparator.comparing(PolicyKey::phase))
+            .toList();
+
+    /** Actions other than {@code pool}. Like {@code pool}, one on a listener stands for a route that matches all. */
+    public static final List<PolicyKey<?, ?>> ACTIONS = where(type -> type.phase() == Phase.ACTION);
+
+    private static final List<PolicyKey<?, ?>> OF_LISTENER = where(type -> type.merge() != Merge.ROUTE_ONLY);
+
+    private PolicySpec() {}
+
+    private static List<PolicyKey<?, ?>> where(Predicate<PolicyKey<?, ?>> condition) {
+        return TYPES.stream().filter(condition).toList();
+    }
+
+    private static List<Key<?>> keys(List<PolicyKey<?, ?>> types, Key<?>... first) {
+        return Stream.concat(Stream.of(first), types.stream().<Key<?>>map(PolicyKey::key))
+                .toList();
+    }
+
+    /** {@code own}, followed by the action and policy keys of a listener. */
+    static List<Key<?>> withListenerKeys(Key<?>... own) {
+        return keys(OF_LISTENER, own);
+    }
+
+    /** {@code own}, followed by the action and policy keys of a route. */
+    static List<Key<?>> withRouteKeys(Key<?>... own) {
+        return keys(TYPES, own);
+    }
+
+    /** The keys of all actions, {@code pool} first. */
+    public static List<Key<?>> actionKeys() {
+        return keys(ACTIONS, RouteSpec.POOL);
+    }
+
+    static Policies listenerPolicies(Values listener) {
+        return build(
+                OF_LISTENER.stream()
+                        .filter(type -> type.phase() != Phase.ACTION)
+                        .toList(),
+                listener,
+                false);
+    }
+
+    /** Those of the route that a listener without routes stands for. */
+    static Policies listenerAction(Values listener) {
+        return build(ACTIONS, listener, false);
+    }
+
+    static Policies routePolicies(Values route) {
+        return build(TYPES, route, true);
+    }
+
+    private static Policies build(List<PolicyKey<?, ?>> types, Values owner, boolean route) {
+        Map<PolicyKey<?, ?>, PolicyConfig> byType = new LinkedHashMap<>();
+        for (PolicyKey<?, ?> type : types) {
+            PolicyConfig config = route && owner.isOff(type.key()) ? type.off() : build(type, owner);
+            if (config != null) {
+                byType.put(type, config);
+            }
+        }
+        if (byType.isEmpty() && types.stream().allMatch(type -> owner.of(type.key()) == null)) {
+            return Policies.NONE;
+        }
+        return new Policies(byType, pools(types, owner).map(Located::value).collect(Collectors.toSet()));
+    }
+
+    private static <V> @Nullable PolicyConfig build(PolicyKey<V, ?> type, Values owner) {
+        V value = owner.of(type.key());
+        return value == null ? null : type.build(value);
+    }
+
+    /** The pools that a listener names, without those of its routes. */
+    static Stream<Located<String>> listenerPools(Values listener) {
+        return Stream.concat(Stream.ofNullable(listener.located(RouteSpec.POOL)), pools(OF_LISTENER, listener));
+    }
+
+    static Stream<Located<String>> routePools(Values route) {
+        return Stream.concat(Stream.ofNullable(route.located(RouteSpec.POOL)), pools(TYPES, route));
+    }
+
+    /** The pools that serve the clients of a listener or route. */
+    public static Stream<Located<String>> actionPools(Values owner) {
+        return Stream.concat(Stream.ofNullable(owner.located(RouteSpec.POOL)), pools(ACTIONS, owner));
+    }
+
+    private static Stream<Located<String>> pools(List<PolicyKey<?, ?>> types, Values owner) {
+        return types.stream().filter(type -> owner.of(type.key()) != null).flatMap(type -> pools(type, owner).stream());
+    }
+
+    private static <V> List<Located<String>> pools(PolicyKey<V, ?> type, Values owner) {
+        return type.pools(owner.of(type.key()));
+    }
+
+    static void checkListener(Values listener, Reading reading) {
+        OF_LISTENER.forEach(type -> check(type, listener, reading));
+        checkActions(listener, reading);
+        checkClaims(listener, reading);
+    }
+
+    /** A listener's policy may use the claims of any of its routes, and a route's those of the listener. */
+    private static void checkClaims(Values listener, Reading reading) {
+        if (OF_LISTENER.stream().anyMatch(type -> providesClaims(type, listener))) {
+            return;
+        }
+        List<Values> routes = CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
+                .map(Located::value)
+                .toList();
+        List<Values> without = routes.stream()
+                .filter(route -> TYPES.stream().noneMatch(type -> providesClaims(type, route)))
+                .toList();
+        without.forEach(route -> TYPES.forEach(type -> refuseClaims(type, route, reading)));
+        if (without.size() == routes.size()) {
+            OF_LISTENER.forEach(type -> refuseClaims(type, listener, reading));
+        }
+    }
+
+    private static <V> boolean providesClaims(PolicyKey<V, ?> type, Values owner) {
+        V value = owner.of(type.key());
+        return value != null && type.providesClaims(value);
+    }
+
+    private static <V> void refuseClaims(PolicyKey<V, ?> type, Values owner, Reading reading) {
+        Located<V> value = owner.located(type.key());
+        if (value != null && value.value() != null && type.usesClaims(value.value())) {
+            reading.refuse(
+                    value.spot(),
+                    "uses a claim, but no token is verified (expected: auth.jwt on the route or its listener)");
+        }
+    }
+
+    /** Checks the policies of a route, and that it has exactly one action. */
+    static void checkRoute(Located<Values> route, Reading reading) {
+        TYPES.forEach(type -> check(type, route.value(), reading));
+        checkActions(route.value(), reading);
+        if (actionKeys().stream().noneMatch(route.value()::says)) {
+            reading.refuse(route.spot(), new Refused("missing key", oneAction()), RouteSpec.POOL.name());
+        }
+    }
+
+    private static <V> void check(PolicyKey<V, ?> type, Values owner, Reading reading) {
+        if (owner.says(type.key())) {
+            if (owner.of(type.key()) != null) {
+                type.check(owner.located(type.key()), reading);
+            }
+            type.checkOwner(owner, reading);
+        }
+    }
+
+    private static String oneAction() {
+        return actionKeys().stream().map(Key::name).collect(Collectors.joining(", ", "one action: ", ""));
+    }
+
+    private static void checkActions(Values owner, Reading reading) {
+        List<Key<?>> given = actionKeys().stream().filter(owner::says).toList();
+        if (given.size() > 1) {
+            reading.refuse(
+                    owner.located(given.get(1)).spot(),
+                    given.get(1).name() + " beside " + given.get(0).name() + " (expected: " + oneAction() + ")");
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.millrace.proxy.config.spec;
+
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.RouteOrder;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The keys of a route, and those of a listener that say how its routes match. */
+public final class RouteSpec {
+    static final Key<RouteOrder> ORDER = Key.withDefault(
+            "route-order",
+            Scalars.oneOf(RouteOrder.class),
+            "specific",
+            "Which matching route wins: the most specific one, or the first in the file (all but tcp and udp)");
+    static final Key<PathForm> PATH_FORM = Key.withDefault(
+            "path-form",
+            Scalars.oneOf(PathForm.class),
+            "normalized",
+            "The path that match and rewrite see: without dot segments and needless escapes (normalized), as sent"
+                    + " (raw), or decoded as in nginx (http only)");
+
+    public static final Key<Values> MATCH = Key.section(
+            "match",
+            MatchSpec.SECTION,
+            "Conditions that a request must meet; for tls, only source and the server name as host. Omit to"
+                    + " match everything");
+    static final Key<String> POOL = Key.optional(
+            "pool",
+            Scalars.name("a pool"),
+            "none",
+            "Pool that serves matching traffic; required unless the route has another action");
+
+    static final Key<String> NAME = Key.optional(
+            "name",
+            Scalars.name("a route"),
+            "from match",
+            "Name of the route in logs and metrics, unique within its listener");
+
+    static final Section SECTION = new Section(PolicySpec.withRouteKeys(NAME, MATCH, POOL));
+
+    private RouteSpec() {}
+
+    /** The routes of a listener, or the one for all its traffic if it lists none. */
+    static List<RouteConfig> buildAll(Values listener) {
+        PathForm form = listener.of(PATH_FORM);
+        if (!listener.says(ListenerSpec.ROUTES)) {
+            MatchConfig any = MatchSpec.build(Values.NONE, form);
+            return List.of(
+                    new RouteConfig(any, null, listener.of(ListenerSpec.POOL), PolicySpec.listenerAction(listener)));
+        }
+        boolean fileOrder = listener.of(ORDER) == RouteOrder.FILE;
+        List<RouteConfig> written = listener.items(ListenerSpec.ROUTES).stream()
+                .map(route -> build(route.value(), form))
+                .toList();
+        List<RouteConfig> routes = WildcardPaths.resolve(written, fileOrder);
+        return fileOrder ? withUniqueLabels(routes) : routes;
+    }
+
+    private static RouteConfig build(Values route, PathForm form) {
+        return new RouteConfig(
+                MatchSpec.build(route.of(MATCH), form),
+                route.of(NAME),
+                route.of(POOL),
+                PolicySpec.routePolicies(route));
+    }
+
+    /** Numbers the routes whose default name is taken. */
+    private static List<RouteConfig> withUniqueLabels(List<RouteConfig> routes) {
+        Map<String, Integer> uses = new HashMap<>();
+        routes.stream().filter(route -> route.name() != null).forEach(route -> uses.put(route.name(), 1));
+        List<RouteConfig> unique = new ArrayList<>();
+        for (RouteConfig route : routes) {
+            int use = route.name() == null ? uses.merge(route.label(), 1, Integer::sum) : 1;
+            unique.add(
+                    use == 1
+                            ? route
+                            : new RouteConfig(
+                                    route.match(), route.label() + "#" + use, route.pool(), route.policies()));
+        }
+        return unique;
+    }
+}

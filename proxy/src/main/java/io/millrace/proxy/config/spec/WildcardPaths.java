@@ -1,0 +1,120 @@
+package io.millrace.proxy.config.spec;
+
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.Values;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a route path that ends in {@code /*} or {@code /**} as the prefix before it.
+ *
+ * <p>If the listener already has that prefix for the same host, the asterisk stays a literal character, because two
+ * routes in the default order cannot match the same requests.
+ */
+@NullMarked
+final class WildcardPaths {
+
+    private static final Pattern WILDCARD = Pattern.compile("(/|/.*/)\\*\\*?");
+
+    private WildcardPaths() {}
+
+    /** The routes of one listener, in the same order, with wildcards replaced by prefixes. */
+    static List<RouteConfig> resolve(List<RouteConfig> routes, boolean fileOrder) {
+        if (routes.stream().flatMap(route -> route.match().paths().stream()).noneMatch(WildcardPaths::hasAsterisk)) {
+            return routes;
+        }
+        Iterator<MatchConfig> resolved = resolveMatches(
+                        routes.stream().map(RouteConfig::match).toList(), fileOrder)
+                .iterator();
+        List<RouteConfig> result = new ArrayList<>();
+        routes.forEach(route -> result.add(route.withMatch(resolved.next())));
+        return List.copyOf(result);
+    }
+
+    private static boolean hasAsterisk(@Nullable String path) {
+        return path != null && path.contains("*");
+    }
+
+    static MatchConfig resolveAll(MatchConfig match) {
+        return match.withPaths(match.paths().stream()
+                .map(path -> WILDCARD.matcher(path).matches() ? path.substring(0, path.lastIndexOf('/') + 1) : path)
+                .toList());
+    }
+
+    private static List<MatchConfig> resolveMatches(List<MatchConfig> matches, boolean fileOrder) {
+        if (fileOrder) {
+            return matches.stream().map(WildcardPaths::resolveAll).toList();
+        }
+        Set<List<Object>> taken = new HashSet<>();
+        matches.forEach(match -> taken.addAll(identities(match)));
+        List<MatchConfig> resolved = new ArrayList<>();
+        for (MatchConfig match : matches) {
+            List<String> paths = new ArrayList<>();
+            for (String path : match.paths()) {
+                Matcher wildcard = WILDCARD.matcher(path);
+                boolean prefix =
+                        wildcard.matches() && taken.addAll(identities(match.withPaths(List.of(wildcard.group(1)))));
+                paths.add(prefix ? wildcard.group(1) : path);
+            }
+            resolved.add(match.withPaths(List.copyOf(paths)));
+        }
+        return resolved;
+    }
+
+    private static List<List<Object>> identities(MatchConfig match) {
+        return MatchChecks.places(match).stream()
+                .map(place -> MatchChecks.identity(place, match))
+                .toList();
+    }
+
+    /** Warns of each prefix in the routes of one listener that keeps an asterisk as a literal character. */
+    static void warn(List<Located<Values>> routes, boolean fileOrder, Reading reading) {
+        if (routes.stream()
+                .map(route -> route.value().of(RouteSpec.MATCH))
+                .filter(Objects::nonNull)
+                .flatMap(match -> match.items(MatchSpec.PATH).stream())
+                .noneMatch(path -> hasAsterisk(path.value()))) {
+            return;
+        }
+        List<Values> readable = routes.stream()
+                .map(route -> route.value().of(RouteSpec.MATCH))
+                .filter(MatchSpec::isReadable)
+                .toList();
+        List<MatchConfig> resolved = resolveMatches(
+                readable.stream()
+                        .map(match -> MatchSpec.build(match, PathForm.NORMALIZED))
+                        .toList(),
+                fileOrder);
+        for (int route = 0; route < resolved.size(); route++) {
+            List<Located<String>> written = readable.get(route).items(MatchSpec.PATH);
+            for (int i = 0; i < written.size(); i++) {
+                warn(resolved.get(route).paths().get(i), written.get(i).spot(), reading);
+            }
+        }
+    }
+
+    private static void warn(String path, Spot spot, Reading reading) {
+        if (path.startsWith("=") || !path.contains("*")) {
+            return;
+        }
+        Matcher wildcard = WILDCARD.matcher(path);
+        String reason = wildcard.matches()
+                ? "another route already has the prefix " + wildcard.group(1) + "; remove one of the two"
+                : "only a final /* is a wildcard";
+        reading.warn(spot, "* in " + Refused.quoted(path) + " matches only a literal asterisk: " + reason);
+    }
+}

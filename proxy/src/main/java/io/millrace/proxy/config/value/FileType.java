@@ -1,0 +1,50 @@
+package io.millrace.proxy.config.value;
+
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.ValueType;
+import io.millrace.proxy.config.schema.Variables;
+import java.nio.file.InvalidPathException;
+import java.util.Map;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/** The name of a file, absolute or from the folder of the configuration file. */
+public final class FileType implements ValueType<FileRef> {
+    private static final int MAX_PATH = 4096;
+    private static final ScalarType<String> NAME = Scalars.text(
+                    "a file path, absolute or relative to the configuration file",
+                    MAX_PATH,
+                    "[^\\x00-\\x1f\\x7f]+",
+                    text -> text)
+            .expanding(Variables.Scope.START);
+
+    @Override
+    public FileRef read(Node node, String path, Reading reading) {
+        String name = NAME.read(node, path, reading);
+        Spot spot = Spot.of(node, path);
+        if (name != null && Variables.occurAfterStart(((ScalarNode) node).getValue())) {
+            reading.warn(spot, "${...} stays as written: in a file path, a variable is expanded only at the start");
+        }
+        try {
+            return name == null ? null : new FileRef(reading.beside(name), reading.origin(spot));
+        } catch (InvalidPathException unmappable) {
+            reading.refuse(
+                    spot,
+                    "file name that this locale cannot encode (expected: ASCII, or a UTF-8 locale such as LC_ALL=C.UTF-8)");
+            return null;
+        }
+    }
+
+    @Override
+    public String expected() {
+        return NAME.expected();
+    }
+
+    @Override
+    public Map<String, Object> schema() {
+        return NAME.schema();
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.proxy.config.value;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The endpoint host {@code localhost}. It is one endpoint with the address 127.0.0.1, and {@code ::1} is tried when that address refuses:
+ * many servers that are told to listen on localhost bind only one of the two.
+ */
+@NullMarked
+public final class Localhost {
+    private static final String NAME = "localhost";
+    private static final byte[] IPV4 = {127, 0, 0, 1};
+
+    /** The address that is tried second. */
+    public static final InetAddress IPV6 =
+            IpLiteral.ofBytes(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1});
+
+    private Localhost() {}
+
+    /** 127.0.0.1, labelled with the name so that {@link #isAt} can tell it from the literal address. Nothing is looked up. */
+    public static InetSocketAddress at(int port) {
+        try {
+            return new InetSocketAddress(InetAddress.getByAddress(NAME, IPV4), port);
+        } catch (UnknownHostException wrongLength) {
+            throw new AssertionError(wrongLength);
+        }
+    }
+
+    /** Whether this is 127.0.0.1 by the name {@code localhost}, from {@link #at} or from the hosts file. */
+    public static boolean isAt(InetSocketAddress address) {
+        return IpLiteral.ofBytes(IPV4).equals(address.getAddress())
+                && address.getHostString().equalsIgnoreCase(NAME);
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.proxy.config.value;
+
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.ValueType;
+import io.millrace.proxy.config.schema.Variables;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/** Where an access log goes: a file, {@code stdout}, or a server by {@code syslog+udp://} or {@code syslog+tcp://}. */
+public final class LogTargetType implements ValueType<LogTarget> {
+    private static final String SCHEME = "syslog+";
+    private static final String SYSLOG_PORT = "514";
+    private static final Pattern SYSLOG =
+            Pattern.compile("syslog\\+(udp|tcp)://(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+)(?::([0-9]{1,5}))?/?");
+    private static final String EXPECTED =
+            "the path of a file, stdout, syslog+udp://HOST:PORT or syslog+tcp://HOST:PORT";
+    private static final FileType FILE = new FileType();
+
+    @Override
+    public LogTarget read(Node node, String path, Reading reading) {
+        String written = node instanceof ScalarNode scalar ? scalar.getValue() : "";
+        Variables.Scope scope = written.contains("://") ? Variables.Scope.ANYWHERE : Variables.Scope.START;
+        String text = written.isEmpty() ? "" : reading.expandOrNull((ScalarNode) node, scope, path);
+        if (text == null) {
+            return null;
+        }
+        if (text.equals("stdout")) {
+            return new LogTarget.ToStandardOutput(reading.origin(Spot.of(node, path)));
+        }
+        if (text.startsWith(SCHEME) || text.contains("://")) {
+            return syslogOrNull(text, written, Spot.of(node, path), reading);
+        }
+        FileRef file = FILE.read(node, path, reading);
+        return file == null ? null : new LogTarget.ToFile(file);
+    }
+
+    private static LogTarget syslogOrNull(String text, String written, Spot spot, Reading reading) {
+        Matcher parts = SYSLOG.matcher(text);
+        int port = parts.matches() ? Integer.parseInt(Objects.requireNonNullElse(parts.group(3), SYSLOG_PORT)) : 0;
+        if (port < 1 || port > 65_535) {
+            reading.refuse(spot, new Refused("not a place for a log", EXPECTED), written);
+            return null;
+        }
+        String host = parts.group(2).replaceAll("[\\[\\]]", "");
+        return new LogTarget.ToSyslog(host, port, parts.group(1).equals("tcp"), reading.origin(spot));
+    }
+
+    @Override
+    public String expected() {
+        return EXPECTED;
+    }
+
+    @Override
+    public Map<String, Object> schema() {
+        return Map.of("type", "string", "minLength", 1, "maxLength", 4096);
+    }
+}

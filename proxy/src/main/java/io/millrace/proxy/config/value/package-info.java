@@ -1,0 +1,2 @@
+/** Immutable values that several sections use, such as {@code Cidr} and {@code FileRef}, and their parsers. */
+package io.millrace.proxy.config.value;
