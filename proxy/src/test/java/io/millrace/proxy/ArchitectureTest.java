@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -116,6 +117,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesKnowOnlyThoseBehindThem =
             classes().that().doNotHaveSimpleName("package-info").should(knowOnlyPackagesBehindTheirOwn());
+
+    @ArchTest
+    static final ArchTests state = ArchTests.in(StateRules.class);
 
     @ArchTest
     static final ArchRule onlyTheListNamesAFeature = noClasses()

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * @param kind ends with its version, as in {@code links/1}
  */
 @NullMarked
-public record StateMessage<T>(String kind, Class<T> type) {
+public record StateMessage<T>(TransferMessage.Kind kind, Class<T> type) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateMessage.class);
 
@@ -46,6 +46,10 @@ public record StateMessage<T>(String kind, Class<T> type) {
         public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
             return Instant.parse(in.getText());
         }
+    }
+
+    public StateMessage(String kind, Class<T> type) {
+        this(new TransferMessage.Kind(kind), type);
     }
 
     public TransferMessage of(T state) {

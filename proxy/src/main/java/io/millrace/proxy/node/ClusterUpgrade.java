@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ClusterUpgrade implements UpgradePart {
 
-    private static final String MEMBERSHIP = "cluster";
-    private static final String PEER = "cluster peer";
+    private static final TransferMessage.Kind MEMBERSHIP = new TransferMessage.Kind("cluster");
+    private static final TransferMessage.Kind PEER = new TransferMessage.Kind("cluster peer");
 
     private final NodeCluster cluster;
     private final SharedState shared;

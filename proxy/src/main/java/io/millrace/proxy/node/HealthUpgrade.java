@@ -26,8 +26,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class HealthUpgrade implements UpgradePart {
 
-    private static final String POOL = "pool health";
-    private static final String HOST_NAME = "host name";
+    private static final TransferMessage.Kind POOL = new TransferMessage.Kind("pool health");
+    private static final TransferMessage.Kind HOST_NAME = new TransferMessage.Kind("host name");
 
     private final NodeHealth health;
     private final HostNames hostNames;

@@ -77,7 +77,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             ListenerConfig config,
             @Nullable SocketPermissions permissions) {}
 
-    private static final String TAKEN = "listening-sockets-taken";
+    private static final TransferMessage.Kind TAKEN = new TransferMessage.Kind("listening-sockets-taken");
 
     /** For port 0, the system chooses a TCP port whose UDP twin may be in use. */
     private static final int HTTP3_PORT_ATTEMPTS = 3;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SecretsUpgrade implements UpgradePart {
 
-    private static final String COOKIE_SECRET = "cookie secret";
-    private static final String TICKET_KEYS = "ticket keys";
+    private static final TransferMessage.Kind COOKIE_SECRET = new TransferMessage.Kind("cookie secret");
+    private static final TransferMessage.Kind TICKET_KEYS = new TransferMessage.Kind("ticket keys");
 
     private final Supplier<Snapshot> snapshot;
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SessionUpgrade implements UpgradePart {
 
-    private static final String SECRET = "session secret";
-    private static final String SESSIONS = "sessions";
+    private static final TransferMessage.Kind SECRET = new TransferMessage.Kind("session secret");
+    private static final TransferMessage.Kind SESSIONS = new TransferMessage.Kind("sessions");
 
     private final NodeSessions sessions;
 

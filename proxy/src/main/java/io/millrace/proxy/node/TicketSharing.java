@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.io.ByteArrayInputStream;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class TicketSharing implements Runnable {
-    static final int TOPIC = 8;
+    static final ReportTopic TOPIC = new ReportTopic(8);
 
     private static final Logger LOG = LoggerFactory.getLogger(TicketSharing.class);
 
@@ -47,7 +48,7 @@ final class TicketSharing implements Runnable {
     @Override
     public synchronized void run() {
         Map<String, ServerTls> own = new TreeMap<>(listeners.get());
-        reports.current(TOPIC).forEach((node, report) -> {
+        TOPIC.current(reports).forEach((node, report) -> {
             try {
                 merge(report, own);
             } catch (IOException | RuntimeException e) {
@@ -57,7 +58,7 @@ final class TicketSharing implements Runnable {
                 }
             }
         });
-        reports.publish(TOPIC, encode(own));
+        TOPIC.publish(reports, encode(own));
     }
 
     private static void merge(ByteBuffer report, Map<String, ServerTls> own) throws IOException {

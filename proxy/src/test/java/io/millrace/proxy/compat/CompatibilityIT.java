@@ -57,7 +57,7 @@ class CompatibilityIT {
     }
 
     @Test
-    void keepsTheMembersOfUpgradeMessages() throws ReflectiveOperationException, IOException {
+    void keepsTheMembersOfUpgradeMessages() throws Exception {
         assertCompatible("upgrade-messages.txt", UpgradeMessages.surface());
     }
 

@@ -6,7 +6,6 @@ import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,34 +22,18 @@ import java.util.zip.InflaterInputStream;
 
 /** The JSON messages in which features pass their state to the successor in an upgrade. */
 final class UpgradeMessages {
-    /** The classes with a {@link StateMessage} constant. */
-    private static final List<String> SENDERS = List.of(
-            "capacity.NodeCapacity",
-            "discovery.NodeDiscovery",
-            "drill.DrillUpgrade",
-            "gtm.TrafficUpgrade",
-            "links.NodeLinks",
-            "policy.auth.JwtPart");
-
     private UpgradeMessages() {}
 
-    static Map<String, StateMessage<?>> byKind() throws ReflectiveOperationException {
+    static Map<String, StateMessage<?>> byKind() throws ReflectiveOperationException, IOException {
         Map<String, StateMessage<?>> formats = new HashMap<>();
-        for (String sender : SENDERS) {
-            for (Field field :
-                    Class.forName("io.millrace.proxy.feature." + sender).getDeclaredFields()) {
-                if (field.getType() == StateMessage.class) {
-                    field.setAccessible(true);
-                    StateMessage<?> format = (StateMessage<?>) field.get(null);
-                    formats.put(format.kind(), format);
-                }
-            }
+        for (StateMessage<?> format : Declarations.of(StateMessage.class).values()) {
+            formats.put(format.kind().name(), format);
         }
         return formats;
     }
 
     /** Every kind, member and enum value, including those that no recorded message has. */
-    static Surface surface() throws ReflectiveOperationException {
+    static Surface surface() throws ReflectiveOperationException, IOException {
         Surface surface = new Surface();
         byKind().forEach((kind, format) -> describe(format.type(), kind, new HashSet<>(), surface));
         return surface;
@@ -79,8 +61,8 @@ final class UpgradeMessages {
         Files.createDirectory(directory);
         for (UpgradePart part : node.upgradeParts()) {
             part.offer(message -> {
-                if (kinds.contains(message.kind())) {
-                    Path file = file(directory, message.kind());
+                if (kinds.contains(message.kind().name())) {
+                    Path file = file(directory, message.kind().name());
                     Files.writeString(file, json(message) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                 }
             });

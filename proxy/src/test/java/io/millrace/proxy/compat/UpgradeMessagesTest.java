@@ -13,16 +13,29 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.zip.DeflaterOutputStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The current code reads every value in the JSON upgrade messages that a release sent. */
+/** Every JSON upgrade message has recorded samples, and the current code reads every value in them. */
 class UpgradeMessagesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    static List<Arguments> releasedKinds() throws IOException {
+    /** The samples of messages that no release has sent yet. */
+    private static final Path UNRELEASED = Path.of("src/test/resources/io/millrace/proxy/compat");
+
+    private static Map<String, StateMessage<?>> formats;
+
+    @BeforeAll
+    static void findMessages() throws Exception {
+        formats = UpgradeMessages.byKind();
+    }
+
+    static List<Arguments> samples() throws IOException {
         List<Arguments> kinds = new ArrayList<>();
         for (Path surface : Baselines.ofEveryRelease("upgrade-messages.txt")) {
             Path directory = surface.resolveSibling("stored/upgrade");
@@ -30,14 +43,19 @@ class UpgradeMessagesTest {
                     .filter(line -> line.matches("\\S+/[0-9]+"))
                     .forEach(kind -> kinds.add(Arguments.of(kind, UpgradeMessages.file(directory, kind))));
         }
+        Set<String> unreleased = new TreeSet<>(formats.keySet());
+        kinds.forEach(released -> unreleased.remove((String) released.get()[0]));
+        unreleased.forEach(kind -> kinds.add(Arguments.of(kind, UpgradeMessages.file(UNRELEASED, kind))));
         return kinds;
     }
 
     @ParameterizedTest
-    @MethodSource("releasedKinds")
+    @MethodSource("samples")
     void aMessageThatIsReadAndSentAgainLosesNothing(String kind, Path file) throws Exception {
-        Map<String, StateMessage<?>> formats = UpgradeMessages.byKind();
         assertThat(formats).containsKey(kind);
+        assertThat(file)
+                .as("the samples of %s, one JSON object on each line", kind)
+                .exists();
         assertThat(Files.readAllLines(file)).isNotEmpty().allSatisfy(released -> {
             String current = readAndSend(formats.get(kind), released);
             ReleasedJson.assertContains(JSON.readTree(current), JSON.readTree(released), kind);

@@ -29,8 +29,10 @@ final class StateMessageTest {
 
     @Test
     void anotherKindIsLeftAndADamagedBodyIsSkipped() {
-        assertThat(OLDER.receive(TransferMessage.of("test/2"), received::add)).isFalse();
-        assertThat(OLDER.receive(TransferMessage.of("test/1", out -> out.writeLong(7)), received::add))
+        assertThat(OLDER.receive(TransferMessage.of(new TransferMessage.Kind("test/2")), received::add))
+                .isFalse();
+        assertThat(OLDER.receive(
+                        TransferMessage.of(new TransferMessage.Kind("test/1"), out -> out.writeLong(7)), received::add))
                 .isTrue();
         assertThat(received).isEmpty();
     }

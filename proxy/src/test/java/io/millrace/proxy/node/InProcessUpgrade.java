@@ -97,14 +97,16 @@ public final class InProcessUpgrade implements AutoCloseable {
         for (UpgradePart part : from.upgradeParts()) {
             step.run(part, sending);
         }
-        sending.send(TransferMessage.of("end"));
+        sending.send(TransferMessage.of(new TransferMessage.Kind("end")));
         return received.join();
     }
 
     private List<TransferMessage> receiveStep() {
         List<TransferMessage> messages = new ArrayList<>();
         try {
-            for (TransferMessage each = receiving.receive(); !each.kind().equals("end"); each = receiving.receive()) {
+            for (TransferMessage each = receiving.receive();
+                    !each.kind().name().equals("end");
+                    each = receiving.receive()) {
                 messages.add(each);
             }
         } catch (IOException e) {

@@ -101,7 +101,9 @@ final class TicketSharingIT {
     }
 
     private static ByteBuffer keysOf(Node node) throws IOException {
-        byte[] all = TransferMessage.of("keys", node.tls().managed().listeners().get("web")::shareTicketKeys)
+        byte[] all = TransferMessage.of(
+                        new TransferMessage.Kind("keys"),
+                        node.tls().managed().listeners().get("web")::shareTicketKeys)
                 .body()
                 .readAllBytes();
         return ByteBuffer.wrap(all);
@@ -140,7 +142,7 @@ final class TicketSharingIT {
                 Duration.ofSeconds(30),
                 () -> "the reports of the first node",
                 () -> !reports.current(SharedState.APPLIED_TOPIC).isEmpty());
-        assertThat(reports.current(TicketSharing.TOPIC)).isEmpty();
+        assertThat(TicketSharing.TOPIC.current(reports)).isEmpty();
         assertThat(sessionAt(two)).isEqualTo("two");
     }
 }

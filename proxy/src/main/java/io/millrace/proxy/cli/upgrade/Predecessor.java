@@ -110,7 +110,7 @@ final class Predecessor {
         }
     }
 
-    private void run(Step step, String end) throws IOException {
+    private void run(Step step, TransferMessage.Kind end) throws IOException {
         for (UpgradePart part : parts) {
             step.run(part, successor);
         }

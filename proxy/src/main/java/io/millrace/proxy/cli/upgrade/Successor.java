@@ -139,7 +139,7 @@ final class Successor {
         predecessorExit.complete(null);
     }
 
-    private void receiveUntil(String end, List<UpgradePart> parts) throws IOException {
+    private void receiveUntil(TransferMessage.Kind end, List<UpgradePart> parts) throws IOException {
         for (TransferMessage message = channel.receive(); !message.kind().equals(end); message = channel.receive()) {
             deliver(message, parts);
         }

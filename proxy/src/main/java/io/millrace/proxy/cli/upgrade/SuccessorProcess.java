@@ -107,12 +107,12 @@ final class SuccessorProcess implements TransferSink {
     }
 
     /** Waits for the successor to report a step, or its failure. */
-    TransferMessage await(String step) throws IOException, UpgradeFailure {
+    TransferMessage await(TransferMessage.Kind step) throws IOException, UpgradeFailure {
         return await(step, List.of());
     }
 
     /** The same, but gives {@code parts} the replies that come first. */
-    TransferMessage await(String step, List<UpgradePart> parts) throws IOException, UpgradeFailure {
+    TransferMessage await(TransferMessage.Kind step, List<UpgradePart> parts) throws IOException, UpgradeFailure {
         TransferMessage message = channel().receive();
         while (isTaken(message, parts)) {
             message = channel().receive();

@@ -28,23 +28,23 @@ final class UpgradeProtocol {
     static final String PREDECESSOR_VARIABLE = "MILLRACE_PREDECESSOR";
 
     // From the node to whoever connects, and between the command and the node.
-    static final String GREETING = "node";
-    static final String REQUEST = "upgrade";
-    static final String PROGRESS = "progress";
-    static final String RESULT = "result";
+    static final TransferMessage.Kind GREETING = new TransferMessage.Kind("node");
+    static final TransferMessage.Kind REQUEST = new TransferMessage.Kind("upgrade");
+    static final TransferMessage.Kind PROGRESS = new TransferMessage.Kind("progress");
+    static final TransferMessage.Kind RESULT = new TransferMessage.Kind("result");
 
     // From the successor. It may send a result in place of any of them.
-    static final String SUCCESSOR = "successor";
-    static final String WARM = "warm";
-    static final String STARTED = "started";
-    static final String SERVING = "serving";
-    static final String DONE = "done";
+    static final TransferMessage.Kind SUCCESSOR = new TransferMessage.Kind("successor");
+    static final TransferMessage.Kind WARM = new TransferMessage.Kind("warm");
+    static final TransferMessage.Kind STARTED = new TransferMessage.Kind("started");
+    static final TransferMessage.Kind SERVING = new TransferMessage.Kind("serving");
+    static final TransferMessage.Kind DONE = new TransferMessage.Kind("done");
 
     // To the successor, each after the messages of one step. It returns COPIED.
-    static final String OFFERED = "offered";
-    static final String COPIED = "copied";
-    static final String PAUSED = "paused";
-    static final String RELEASED = "released";
+    static final TransferMessage.Kind OFFERED = new TransferMessage.Kind("offered");
+    static final TransferMessage.Kind COPIED = new TransferMessage.Kind("copied");
+    static final TransferMessage.Kind PAUSED = new TransferMessage.Kind("paused");
+    static final TransferMessage.Kind RELEASED = new TransferMessage.Kind("released");
 
     /** The exit code when no running node can hand over, so that a restart is the alternative. */
     static final int CANNOT_HAND_OVER = 3;
@@ -130,7 +130,7 @@ final class UpgradeProtocol {
         }
     }
 
-    static TransferMessage expect(String kind, TransferMessage message) throws IOException {
+    static TransferMessage expect(TransferMessage.Kind kind, TransferMessage message) throws IOException {
         if (!message.kind().equals(kind)) {
             message.discard();
             throw new IOException("got the message \"" + message.kind() + "\" (expected: " + kind + ")");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class DecisionUpgrade implements UpgradePart {
 
-    private static final String DECISIONS = "decisions";
+    private static final TransferMessage.Kind DECISIONS = new TransferMessage.Kind("decisions");
 
     private final Decisions decisions;
 

@@ -51,17 +51,13 @@ public final class DecisionView {
     }
 
     /** Those of one kind, oldest first. */
-    public List<Decision> active(String kind) {
-        return active.stream()
-                .filter(decision -> decision.key().kind().equals(kind))
-                .toList();
+    public List<Decision> active(RecordKind kind) {
+        return active.stream().filter(kind::matches).toList();
     }
 
     /** The latest record of each key of one kind, in any order. The cluster's may be tombstones or expired. */
-    public List<Decision> latest(String kind) {
-        return latest.values().stream()
-                .filter(decision -> decision.key().kind().equals(kind))
-                .toList();
+    public List<Decision> latest(RecordKind kind) {
+        return latest.values().stream().filter(kind::matches).toList();
     }
 
     public @Nullable Decision active(RecordKey key) {

@@ -189,9 +189,13 @@ public final class Decisions {
         follower.accept(view);
     }
 
-    /** Adds a listener for the topics on which the reports of other nodes change. It must not block. */
-    public void onReports(IntConsumer listener) {
-        reportListeners.add(listener);
+    /** Adds a listener for changes in the reports of other nodes. It must not block. */
+    public void onReports(ReportTopic topic, Runnable listener) {
+        reportListeners.add(changed -> {
+            if (changed == topic.number()) {
+                listener.run();
+            }
+        });
     }
 
     /** Runs a task under the lock on the decisions thread, for callers that must not wait. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class NodeConditions {
 
-    private static final int TOPIC = 3;
+    private static final ReportTopic TOPIC = new ReportTopic(3);
 
     /** A peer that has sent no condition within this time runs an older release. */
     private static final long OLDER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -38,11 +38,7 @@ public final class NodeConditions {
         this.decisions = decisions;
         this.reports = decisions.shared().reports();
         this.presence = new PeerPresence(decisions);
-        decisions.onReports(topic -> {
-            if (topic == TOPIC) {
-                decisions.executeOnce(queued, this::read);
-            }
-        });
+        decisions.onReports(TOPIC, () -> decisions.executeOnce(queued, this::read));
         publish(own);
     }
 
@@ -62,7 +58,7 @@ public final class NodeConditions {
 
     public void publish(NodeCondition next) {
         own = next;
-        reports.publish(TOPIC, next.encode());
+        TOPIC.publish(reports, next.encode());
     }
 
     public PeerPresence presence() {
@@ -82,7 +78,7 @@ public final class NodeConditions {
     private void read() {
         presence.update();
         SortedMap<String, NodeCondition> next = new TreeMap<>();
-        reports.current(TOPIC).forEach((node, bytes) -> {
+        TOPIC.current(reports).forEach((node, bytes) -> {
             NodeCondition report = NodeCondition.decode(bytes);
             if (report != null) {
                 next.put(node, report);

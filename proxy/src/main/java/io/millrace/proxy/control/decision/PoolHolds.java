@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class PoolHolds {
 
     /* Subject: POOL/TIER. Value: the share that the tier keeps, then its servers, separated by spaces. */
-    private static final String HOLD = "hold";
+    private static final RecordKind HOLD = new RecordKind("hold");
 
     /* Subject: POOL. It also ends hold-downs and holds without a record. */
-    private static final String FAILBACK = "failback";
+    private static final RecordKind FAILBACK = new RecordKind("failback");
 
     /** A hold that applies, and the decision behind it. */
     public record Active(FailbackHold hold, Decision decision) {}
@@ -88,7 +88,7 @@ public final class PoolHolds {
                 throw new DecisionRefusedException("no tier of this pool is waiting for failback");
             }
             if (scope == OverrideScope.CLUSTER) {
-                edits.add(Edit.signal(new RecordKey(FAILBACK, pool), origin));
+                edits.add(Edit.signal(FAILBACK.key(pool), origin));
             }
             return edits;
         });
@@ -305,6 +305,6 @@ public final class PoolHolds {
     }
 
     private static RecordKey key(String pool, int tier) {
-        return new RecordKey(HOLD, pool + "/" + tier);
+        return HOLD.key(pool + "/" + tier);
     }
 }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class PoolOverrides {
 
     /* Subjects: POOL/ZONE/ENDPOINT, POOL/ZONE, or ZONE for all pools. */
-    private static final String STATE = "state";
-    private static final String WEIGHT = "weight";
+    private static final RecordKind STATE = new RecordKind("state");
+    private static final RecordKind WEIGHT = new RecordKind("weight");
 
     /** An override that applies, and the decision behind it. */
     public record Active(AdminOverride override, Decision decision) {}
@@ -93,10 +93,7 @@ public final class PoolOverrides {
         return decisions.change(
                 scope,
                 origin,
-                view -> Edit.clearAll(
-                        List.of(new RecordKey(STATE, subject(target)), new RecordKey(WEIGHT, subject(target))),
-                        scope,
-                        view));
+                view -> Edit.clearAll(List.of(STATE.key(subject(target)), WEIGHT.key(subject(target))), scope, view));
     }
 
     /** Whether this node alone takes an endpoint or a zone of this pool out of service. */
@@ -151,13 +148,12 @@ public final class PoolOverrides {
                 ? scope.zone()
                 : scope.member().substring(0, scope.member().indexOf('/'));
         return Stream.of(Scope.ofZoneInAllPools(zone), Scope.ofZone(scope.pool(), zone))
-                .anyMatch(wider -> view.version(new RecordKey(STATE, subject(wider))) > version);
+                .anyMatch(wider -> view.version(STATE.key(subject(wider))) > version);
     }
 
     /** Null for another kind of record, or for a value that a later version wrote. */
     private static @Nullable AdminOverride parse(Decision decision) {
-        String kind = decision.key().kind();
-        if (!kind.equals(STATE) && !kind.equals(WEIGHT)) {
+        if (!STATE.matches(decision) && !WEIGHT.matches(decision)) {
             return null;
         }
         String[] parts = decision.key().subject().split("/", 3);
@@ -170,7 +166,7 @@ public final class PoolOverrides {
         Instant until = decision.until();
         Duration lasting = until == null ? null : Duration.between(origin.at(), until);
         try {
-            return kind.equals(STATE)
+            return STATE.matches(decision)
                     ? new AdminOverride(
                             scope, AdminState.valueOf(decision.value().toUpperCase(Locale.ROOT)), null, origin, lasting)
                     : new AdminOverride(scope, null, Integer.valueOf(decision.value()), origin, lasting);
@@ -180,7 +176,7 @@ public final class PoolOverrides {
     }
 
     private static RecordKey key(AdminOverride override) {
-        return new RecordKey(override.state() == null ? WEIGHT : STATE, subject(override.scope()));
+        return (override.state() == null ? WEIGHT : STATE).key(subject(override.scope()));
     }
 
     private static String subject(Scope scope) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.acme;
 
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.sessionsync.shared.SharedState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Exchanges {@link PeerReport}s through the cluster, and decodes or encodes one only when it has changed. */
 @NullMarked
 final class ClusterPeers implements AcmePeers {
-    static final int TOPIC = 9;
+    static final ReportTopic TOPIC = new ReportTopic(9);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPeers.class);
 
@@ -32,7 +33,7 @@ final class ClusterPeers implements AcmePeers {
 
     @Override
     public Map<String, PeerReport> reports() {
-        Map<String, ByteBuffer> current = shared.reports().current(TOPIC);
+        Map<String, ByteBuffer> current = TOPIC.current(shared.reports());
         received.keySet().retainAll(current.keySet());
         Map<String, PeerReport> reports = new TreeMap<>();
         current.forEach((node, bytes) -> {
@@ -61,7 +62,7 @@ final class ClusterPeers implements AcmePeers {
     public void publish(@Nullable PeerReport report) {
         if (!Objects.equals(report, published)) {
             published = report;
-            shared.reports().publish(TOPIC, report == null ? new byte[0] : report.encode());
+            TOPIC.publish(shared.reports(), report == null ? new byte[0] : report.encode());
         }
     }
 

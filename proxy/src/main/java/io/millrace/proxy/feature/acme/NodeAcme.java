@@ -67,11 +67,7 @@ final class NodeAcme implements FeaturePart {
         if (alarms == null) {
             alarms = new CertificateAlarms(node.health()::record);
             node.health().alsoTrackProblems(alarms::isOpen);
-            node.decisions().store().onReports(topic -> {
-                if (topic == ClusterPeers.TOPIC) {
-                    wake();
-                }
-            });
+            node.decisions().store().onReports(ClusterPeers.TOPIC, this::wake);
         }
         AcmeRuntime started = new AcmeRuntime(node, directory, config, http, counters, alarms);
         runtime = started;

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class CacheTransfer {
 
     /** Items, each a type byte and a block of bytes. A response is a {@link #HEAD}, any {@link #DATA} and an {@link #END}. */
-    static final String ENTRIES = "cache-entries/1";
+    static final TransferMessage.Kind ENTRIES = new TransferMessage.Kind("cache-entries/1");
 
     /** URLs whose responses must go. */
-    static final String REMOVALS = "cache-removals/1";
+    static final TransferMessage.Kind REMOVALS = new TransferMessage.Kind("cache-removals/1");
 
     static final byte HEAD = 'H';
     static final byte DATA = 'D';

@@ -114,7 +114,7 @@ final class CacheUpgradeSender {
         flush(successor, CacheTransfer.ENTRIES, MESSAGE_BYTES);
     }
 
-    private void flush(TransferSink successor, String kind, int minBytes) throws IOException {
+    private void flush(TransferSink successor, TransferMessage.Kind kind, int minBytes) throws IOException {
         if (pending.size() >= minBytes) {
             TransferMessage message = TransferMessage.of(kind, pending::writeTo);
             pending.reset();

@@ -8,6 +8,7 @@ import io.millrace.proxy.control.decision.DecisionView;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.util.Comparator;
@@ -46,7 +47,7 @@ final class Purges {
     static final int SLOTS = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(Purges.class);
-    private static final String KIND = "cache-purge";
+    private static final RecordKind KIND = new RecordKind("cache-purge");
     private static final Pattern VALUE = Pattern.compile("1 ([0-9]+) (.+)");
 
     /** @param removed the responses that this node has removed */
@@ -78,7 +79,7 @@ final class Purges {
         AtomicLong removed = new AtomicLong();
         CompletableFuture<Delivery> delivery = decisions.change(scope, origin, view -> {
             RecordKey oldest = IntStream.range(0, SLOTS)
-                    .mapToObj(slot -> new RecordKey(KIND, decisions.node() + "/" + slot))
+                    .mapToObj(slot -> KIND.key(decisions.node() + "/" + slot))
                     .min(Comparator.comparingLong(this::appliedVersion))
                     .orElseThrow();
             callersCount = removed;

@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.gtm.ActiveGtm;
 import io.millrace.proxy.feature.gtm.NodeGtm;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Feeds a node's {@link DemandTracker} with its own load and that of its cluster. Threading: the capacity thread. */
 @NullMarked
 final class DemandSampling {
-    private static final int DEMAND_TOPIC = 4;
+    private static final ReportTopic DEMAND_TOPIC = new ReportTopic(4);
 
     private final NodeContext node;
     private final DemandTracker tracker;
@@ -70,11 +71,11 @@ final class DemandSampling {
                         .map(Pool::name)
                         .collect(Collectors.toSet()),
                 answers != null,
-                reports.current(DEMAND_TOPIC),
+                DEMAND_TOPIC.current(reports),
                 WallClock.source().millis(),
                 nowNanos));
         if (inCluster) {
-            reports.publish(DEMAND_TOPIC, tracker.message(NodeReports.MAX_BYTES));
+            DEMAND_TOPIC.publish(reports, tracker.message(NodeReports.MAX_BYTES));
         }
     }
 

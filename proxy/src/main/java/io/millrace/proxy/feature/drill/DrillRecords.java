@@ -8,6 +8,7 @@ import io.millrace.proxy.control.decision.DecisionView;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class DrillRecords {
 
     /* Subject: ID/PART/PARTS, where PART counts from 1. */
-    private static final String KIND = "drill";
+    private static final RecordKind KIND = new RecordKind("drill");
     private static final Pattern FIRST_PART = Pattern.compile("([0-9a-f-]{1,40})/1/([1-9][0-9]{0,2})");
 
     /** A complete lease. {@code decision} is its first record. */
@@ -101,7 +102,7 @@ public final class DrillRecords {
     private static List<RecordKey> keys(String id, int parts) {
         List<RecordKey> keys = new ArrayList<>();
         for (int part = 1; part <= parts; part++) {
-            keys.add(new RecordKey(KIND, id + "/" + part + "/" + parts));
+            keys.add(KIND.key(id + "/" + part + "/" + parts));
         }
         return keys;
     }

@@ -8,6 +8,7 @@ import io.millrace.healthcheck.Health;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.NodeConditions;
 import io.millrace.proxy.control.decision.PeerPresence;
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class AddressVotes {
 
-    private static final int ROLL_TOPIC = 1;
-    private static final int VOTES_TOPIC = 2;
+    private static final ReportTopic ROLL_TOPIC = new ReportTopic(1);
+    private static final ReportTopic VOTES_TOPIC = new ReportTopic(2);
 
     private final Decisions decisions;
     private final PeerPresence presence;
@@ -46,11 +47,8 @@ public final class AddressVotes {
         this.decisions = decisions;
         this.presence = peers.presence();
         this.reports = decisions.shared().reports();
-        decisions.onReports(topic -> {
-            if (topic == ROLL_TOPIC || topic == VOTES_TOPIC) {
-                decisions.executeOnce(countQueued, this::count);
-            }
-        });
+        decisions.onReports(ROLL_TOPIC, () -> decisions.executeOnce(countQueued, this::count));
+        decisions.onReports(VOTES_TOPIC, () -> decisions.executeOnce(countQueued, this::count));
     }
 
     /** Takes part in the vote for this manager from now on; null for none. Call it before the manager's commit. */
@@ -90,8 +88,8 @@ public final class AddressVotes {
         Map<AddressId, Health> results = new HashMap<>();
         localResults().forEach((address, result) -> results.put(address, result.health()));
         Ballot ballot = Ballot.of(results);
-        reports.publish(ROLL_TOPIC, ballot.rollReport());
-        reports.publish(VOTES_TOPIC, ballot.votesReport());
+        ROLL_TOPIC.publish(reports, ballot.rollReport());
+        VOTES_TOPIC.publish(reports, ballot.votesReport());
     }
 
     private void count() {
@@ -100,9 +98,9 @@ public final class AddressVotes {
             return;
         }
         noteReturns(attached);
-        Map<String, ByteBuffer> rolls = reports.current(ROLL_TOPIC);
+        Map<String, ByteBuffer> rolls = ROLL_TOPIC.current(reports);
         Map<String, Ballot> next = new HashMap<>();
-        reports.current(VOTES_TOPIC).forEach((node, votes) -> {
+        VOTES_TOPIC.current(reports).forEach((node, votes) -> {
             ByteBuffer roll = rolls.get(node);
             Ballot ballot = roll == null ? null : Ballot.decode(roll, votes);
             // The two reports of a reload arrive one after the other. Until then the node's last ballot counts.

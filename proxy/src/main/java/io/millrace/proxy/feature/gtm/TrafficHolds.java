@@ -17,6 +17,7 @@ import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.decision.Edit;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeConditions;
+import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,10 +46,10 @@ public final class TrafficHolds {
     private static final Logger LOG = LoggerFactory.getLogger(TrafficHolds.class);
 
     /* Subject: SERVICE/POLICY. */
-    private static final String HOLD = "dns-hold";
+    private static final RecordKind HOLD = new RecordKind("dns-hold");
 
     /* Subject: SERVICE/POLICY, with an empty policy for all. It also ends hold-downs and holds without a record. */
-    private static final String FAILBACK = "dns-failback";
+    private static final RecordKind FAILBACK = new RecordKind("dns-failback");
 
     /** One pool can fail over more policies than there are records. The rest is left for operators. */
     private static final int MAX_ACTIVE = Decisions.MAX_ACTIVE * 3 / 4;
@@ -119,7 +120,7 @@ public final class TrafficHolds {
             }
             if (scope == OverrideScope.CLUSTER) {
                 String subject = TrafficOverrides.subject(target.service(), target.policy());
-                edits.add(Edit.signal(new RecordKey(FAILBACK, subject), origin));
+                edits.add(Edit.signal(FAILBACK.key(subject), origin));
             }
             return edits;
         });
@@ -285,7 +286,7 @@ public final class TrafficHolds {
     }
 
     private static RecordKey key(PolicyId policy) {
-        return new RecordKey(HOLD, TrafficOverrides.subject(policy.service(), policy.policy()));
+        return HOLD.key(TrafficOverrides.subject(policy.service(), policy.policy()));
     }
 
     /** Notices changes of a manager's holds, on the health loop. */

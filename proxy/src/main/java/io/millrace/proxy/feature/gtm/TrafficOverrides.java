@@ -11,6 +11,7 @@ import io.millrace.proxy.control.decision.DecisionView;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class TrafficOverrides {
 
     /* Subjects: POOL/ADDRESS and SERVICE/POLICY. A part is empty for all. */
-    private static final String ADDRESS = "dns-address";
-    private static final String POLICY = "dns-policy";
+    private static final RecordKind ADDRESS = new RecordKind("dns-address");
+    private static final RecordKind POLICY = new RecordKind("dns-policy");
 
     private final Decisions decisions;
     private @Nullable TrafficManager manager;
@@ -97,14 +98,13 @@ public final class TrafficOverrides {
 
     /** Null for another kind of record, or for a value that a later version wrote. */
     private static @Nullable TrafficOverride parse(Decision decision) {
-        String kind = decision.key().kind();
-        if (!kind.equals(ADDRESS) && !kind.equals(POLICY)) {
+        if (!ADDRESS.matches(decision) && !POLICY.matches(decision)) {
             return null;
         }
         String[] parts = decision.key().subject().split("/", 2);
         String narrower = parts.length < 2 || parts[1].isEmpty() ? null : parts[1];
         try {
-            OverrideTarget target = kind.equals(POLICY)
+            OverrideTarget target = POLICY.matches(decision)
                     ? new OverrideTarget.Policies(parts[0], narrower)
                     : new OverrideTarget.Addresses(parts[0].isEmpty() ? null : parts[0], narrower);
             TrafficOverride.Setting setting =
@@ -117,10 +117,10 @@ public final class TrafficOverrides {
 
     private static RecordKey key(OverrideTarget target) {
         if (target instanceof OverrideTarget.Addresses addresses) {
-            return new RecordKey(ADDRESS, subject(addresses.pool(), addresses.address()));
+            return ADDRESS.key(subject(addresses.pool(), addresses.address()));
         }
         OverrideTarget.Policies policies = (OverrideTarget.Policies) target;
-        return new RecordKey(POLICY, subject(policies.service(), policies.policy()));
+        return POLICY.key(subject(policies.service(), policies.policy()));
     }
 
     static String subject(@Nullable String wider, @Nullable String narrower) {

@@ -8,6 +8,7 @@ import io.millrace.proxy.control.decision.DecisionView;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LinkDrains {
 
-    private static final String KIND = "link-state";
+    private static final RecordKind KIND = new RecordKind("link-state");
     private static final String DRAINING = "draining";
 
     private final Decisions decisions;
@@ -65,6 +66,6 @@ public final class LinkDrains {
     }
 
     private static RecordKey key(String link) {
-        return new RecordKey(KIND, link);
+        return KIND.key(link);
     }
 }

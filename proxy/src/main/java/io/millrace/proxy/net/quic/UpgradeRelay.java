@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class UpgradeRelay {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeRelay.class);
-    private static final String KIND = "quic-relay/1";
+    private static final TransferMessage.Kind KIND = new TransferMessage.Kind("quic-relay/1");
     private static final int SECRET_BYTES = 16;
     private static final int MAX_DATAGRAM_BYTES = 64 * 1024;
     private static final int RECEIVE_BUFFER_BYTES = 4 << 20;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Inheritance {
 
-    private final Map<String, List<TransferMessage>> byKind = new HashMap<>();
+    private final Map<TransferMessage.Kind, List<TransferMessage>> byKind = new HashMap<>();
     private final List<Runnable> starts = new ArrayList<>();
     private final List<Runnable> afterRelease = new ArrayList<>();
     private InheritedSockets sockets = new InheritedSockets(List.of());
@@ -49,7 +49,7 @@ public final class Inheritance {
     }
 
     /** Removes and returns the messages of a kind, in the order in which they were sent. The caller takes their descriptors. */
-    public synchronized List<TransferMessage> take(String kind) {
+    public synchronized List<TransferMessage> take(TransferMessage.Kind kind) {
         List<TransferMessage> taken = byKind.remove(kind);
         return taken == null ? List.of() : taken;
     }

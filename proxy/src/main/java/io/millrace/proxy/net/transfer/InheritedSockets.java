@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class InheritedSockets {
 
-    static final String KIND = "listening-socket";
+    static final TransferMessage.Kind KIND = new TransferMessage.Kind("listening-socket");
 
     /** @param groups one message for each worker's or thread's sockets; empty once they are taken */
     private record Offer(boolean datagrams, InetSocketAddress bound, List<TransferMessage> groups) {}

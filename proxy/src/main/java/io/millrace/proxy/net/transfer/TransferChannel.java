@@ -98,7 +98,7 @@ public final class TransferChannel implements TransferSink, Closeable {
     @Override
     public void send(TransferMessage message) throws IOException {
         long deadlineNanos = NanoClock.now() + timeoutNanos;
-        byte[] kind = message.kind().getBytes(StandardCharsets.UTF_8);
+        byte[] kind = message.kind().name().getBytes(StandardCharsets.UTF_8);
         byte[] body = message.bytes();
         List<Integer> descriptors = message.descriptors();
         checkLengths(kind.length, body.length, descriptors.size());
@@ -154,7 +154,7 @@ public final class TransferChannel implements TransferSink, Closeable {
             descriptors.forEach(TransferMessage::close);
             throw e;
         }
-        return new TransferMessage(kind, body, descriptors);
+        return new TransferMessage(new TransferMessage.Kind(kind), body, descriptors);
     }
 
     private static void checkLengths(int kindBytes, int bodyBytes, int descriptors) throws IOException {

@@ -23,32 +23,40 @@ public final class TransferMessage {
     public static final int MAX_BODY_BYTES = 16 << 20;
     public static final int MAX_DESCRIPTORS = 4096;
 
+    /** A kind of message. Its user declares it as a constant, with an unused name. */
+    public record Kind(String name) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
     /** Writes the body of a message. */
     @FunctionalInterface
     public interface BodyWriter {
         void write(DataOutputStream out) throws IOException;
     }
 
-    private final String kind;
+    private final Kind kind;
     private final byte[] body;
     private List<Integer> descriptors;
 
-    TransferMessage(String kind, byte[] body, List<Integer> descriptors) {
+    TransferMessage(Kind kind, byte[] body, List<Integer> descriptors) {
         this.kind = kind;
         this.body = body;
         this.descriptors = List.copyOf(descriptors);
     }
 
-    public static TransferMessage of(String kind) {
+    public static TransferMessage of(Kind kind) {
         return of(kind, out -> {});
     }
 
-    public static TransferMessage of(String kind, BodyWriter body) {
+    public static TransferMessage of(Kind kind, BodyWriter body) {
         return of(kind, List.of(), body);
     }
 
     /** The sender keeps its descriptors: the receiver gets copies. */
-    public static TransferMessage of(String kind, List<Integer> descriptors, BodyWriter body) {
+    public static TransferMessage of(Kind kind, List<Integer> descriptors, BodyWriter body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             body.write(new DataOutputStream(bytes));
@@ -58,7 +66,7 @@ public final class TransferMessage {
         return new TransferMessage(kind, bytes.toByteArray(), descriptors);
     }
 
-    public String kind() {
+    public Kind kind() {
         return kind;
     }
 

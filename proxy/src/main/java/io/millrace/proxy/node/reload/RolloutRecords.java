@@ -5,6 +5,7 @@ import io.millrace.proxy.control.decision.Decision;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.DecisionView;
 import io.millrace.proxy.control.decision.Edit;
+import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
 import io.millrace.sessionsync.shared.SharedRecord;
@@ -33,9 +34,9 @@ final class RolloutRecords {
     static final String ABORT = "abort";
     static final String ROLLBACK = "rollback";
 
-    private static final String KIND = "reload";
+    private static final RecordKind KIND = new RecordKind("reload");
     private static final String VERSION = "1";
-    private static final RecordKey PLAN = new RecordKey(KIND, "plan");
+    private static final RecordKey PLAN = KIND.key("plan");
     private static final Pattern PLAN_TEXT = Pattern.compile(VERSION + " (\\w+) ([0-9]{1,9}) (\\S+) (\\S*)");
     private static final Duration LIFETIME = Duration.ofDays(1);
 
@@ -65,7 +66,7 @@ final class RolloutRecords {
         }
         String text = VERSION + " " + id + " " + detail;
         String cut = text.substring(0, Math.min(text.length(), SharedRecord.MAX_CHARS));
-        return List.of(Edit.set(new RecordKey(KIND, subject), cut, plan.until()));
+        return List.of(Edit.set(KIND.key(subject), cut, plan.until()));
     }
 
     /** Null without a plan of this version. */
@@ -101,7 +102,7 @@ final class RolloutRecords {
     }
 
     private static @Nullable String detail(DecisionView view, String id, String subject) {
-        Decision record = view.active(new RecordKey(KIND, subject));
+        Decision record = view.active(KIND.key(subject));
         String prefix = VERSION + " " + id + " ";
         return record != null && record.value().startsWith(prefix)
                 ? record.value().substring(prefix.length())

@@ -27,10 +27,10 @@ import org.jspecify.annotations.NullMarked;
 public final class FlowTransfer {
 
     /** A message with the old process's number for each descriptor. A number that comes again has been reused. */
-    private static final String SOCKETS = "udp-flow-sockets";
+    private static final TransferMessage.Kind SOCKETS = new TransferMessage.Kind("udp-flow-sockets");
 
     /** The key of a bound address, the index of its door, and flows. */
-    private static final String FLOWS = "udp-flows";
+    private static final TransferMessage.Kind FLOWS = new TransferMessage.Kind("udp-flows");
 
     /** Small enough that the successor's workers take over one message while the next is on its way. */
     private static final int PER_MESSAGE = 512;
@@ -113,12 +113,12 @@ public final class FlowTransfer {
 
     /** As {@link UpgradePart#receive}. */
     public boolean receive(TransferMessage message) throws IOException {
-        switch (message.kind()) {
-            case SOCKETS -> receiveSockets(message);
-            case FLOWS -> receiveFlows(message.body());
-            default -> {
-                return false;
-            }
+        if (message.kind().equals(SOCKETS)) {
+            receiveSockets(message);
+        } else if (message.kind().equals(FLOWS)) {
+            receiveFlows(message.body());
+        } else {
+            return false;
         }
         return true;
     }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ConnectionCodec {
 
-    static final String KIND = "connections";
+    static final TransferMessage.Kind KIND = new TransferMessage.Kind("connections");
 
     private static final int ABSENT = -1;
 

@@ -57,7 +57,7 @@ public final class FailingSuccessor {
         for (int turn = 0; turn < TURNS.size(); turn++) {
             for (String kind = ""; !kind.equals(TURNS.get(turn)); ) {
                 TransferMessage message = sides.get(turn % 2).receive();
-                kind = message.kind();
+                kind = message.kind().name();
                 if (kind.equals(last)) {
                     long pid = ProcessHandle.current().pid();
                     new ProcessBuilder("kill", "-" + signal, String.valueOf(pid)).start();

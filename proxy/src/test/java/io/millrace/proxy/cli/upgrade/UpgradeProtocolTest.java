@@ -28,7 +28,7 @@ class UpgradeProtocolTest {
     }
 
     private static TransferMessage message(String kind, byte[] body) {
-        return TransferMessage.of(kind, out -> out.write(body));
+        return TransferMessage.of(new TransferMessage.Kind(kind), out -> out.write(body));
     }
 
     @Test

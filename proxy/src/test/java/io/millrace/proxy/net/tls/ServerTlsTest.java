@@ -256,7 +256,7 @@ class ServerTlsTest {
         ServerTls old = load(config);
         SslContext client = home.showing(Certificates.client(Certificates.authority(), "CN=anna"));
         resumes(old, client);
-        TransferMessage keys = TransferMessage.of("keys", old::writeTicketKeys);
+        TransferMessage keys = TransferMessage.of(new TransferMessage.Kind("keys"), old::writeTicketKeys);
 
         ServerTls same = load(config);
         same.inheritTicketKeys(keys.body());
@@ -276,7 +276,7 @@ class ServerTlsTest {
         ServerTls first = load(config(null, files));
         SslContext client = resuming(TlsProfile.INTERMEDIATE);
         resumes(first, client);
-        TransferMessage keys = TransferMessage.of("keys", first::shareTicketKeys);
+        TransferMessage keys = TransferMessage.of(new TransferMessage.Kind("keys"), first::shareTicketKeys);
 
         ServerTls same = load(config(null, files));
         same.mergeTicketKeys(keys.body());

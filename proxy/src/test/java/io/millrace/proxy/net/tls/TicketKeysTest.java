@@ -48,7 +48,11 @@ class TicketKeysTest {
     }
 
     private static void pass(TicketKeys from, TicketKeys to, long laterMillis) throws IOException {
-        to.merge(TransferMessage.of("keys", from::share).body(), 0, System.currentTimeMillis() + laterMillis);
+        to.merge(
+                TransferMessage.of(new TransferMessage.Kind("keys"), from::share)
+                        .body(),
+                0,
+                System.currentTimeMillis() + laterMillis);
     }
 
     private static TicketKeys hourly() {

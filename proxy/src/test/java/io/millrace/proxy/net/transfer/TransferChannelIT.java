@@ -55,11 +55,13 @@ class TransferChannelIT {
                 random.nextBytes(body);
                 int count = random.nextInt(4);
                 sending.send(TransferMessage.of(
-                        "é" + i, Collections.nCopies(count, pipe[1].intValue()), out -> out.write(body)));
+                        new TransferMessage.Kind("é" + i),
+                        Collections.nCopies(count, pipe[1].intValue()),
+                        out -> out.write(body)));
 
                 TransferMessage message = receiving.receive();
 
-                assertThat(message.kind()).isEqualTo("é" + i);
+                assertThat(message.kind().name()).isEqualTo("é" + i);
                 assertThat(message.body().readAllBytes()).isEqualTo(body);
                 for (int copy : message.takeDescriptors()) {
                     new FileDescriptor(copy).write(ByteBuffer.allocateDirect(1), 0, 1);
@@ -78,7 +80,7 @@ class TransferChannelIT {
 
         TransferMessage message = receiving.receive();
 
-        assertThat(message.kind()).isEqualTo("ok");
+        assertThat(message.kind().name()).isEqualTo("ok");
         assertThat(message.body().readAllBytes()).containsExactly(7);
     }
 
@@ -105,13 +107,14 @@ class TransferChannelIT {
     void nothingFollowsAMessageThatWasSentInPart() throws IOException {
         try (TransferChannel sending = new TransferChannel(raw)) {
             sending.timeout(Duration.ZERO);
-            TransferMessage large =
-                    TransferMessage.of("large", out -> out.write(new byte[TransferMessage.MAX_BODY_BYTES]));
+            TransferMessage large = TransferMessage.of(
+                    new TransferMessage.Kind("large"), out -> out.write(new byte[TransferMessage.MAX_BODY_BYTES]));
 
             assertThatThrownBy(() -> sending.send(large)).isInstanceOf(SocketTimeoutException.class);
 
             assertThatThrownBy(receiving::receive).isInstanceOf(EOFException.class);
-            assertThatThrownBy(() -> sending.send(TransferMessage.of("next"))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> sending.send(TransferMessage.of(new TransferMessage.Kind("next"))))
+                    .isInstanceOf(IOException.class);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.drill.report;
 
 import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class DrillReports implements DrillListener {
     private static final Logger LOG = LoggerFactory.getLogger(DrillReports.class);
     /** The topic with a node's latest report, for the nodes that missed the end of the drill. */
-    private static final int REPORT_TOPIC = 7;
+    private static final ReportTopic REPORT_TOPIC = new ReportTopic(7);
 
     private static final long UPDATE_MILLIS = 50;
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -235,14 +236,14 @@ public final class DrillReports implements DrillListener {
         if (inCluster && report.complete() && !resumed) {
             byte[] message = ReportJson.compress(report);
             if (message.length <= NodeReports.MAX_BYTES) {
-                shared.reports().publish(REPORT_TOPIC, message);
+                REPORT_TOPIC.publish(shared.reports(), message);
             }
         }
     }
 
     /** Takes over the latest reports of the other nodes, if this node did not measure those drills to their end. */
     private synchronized void adoptFromPeers() {
-        Map<String, ByteBuffer> offered = shared.reports().current(REPORT_TOPIC);
+        Map<String, ByteBuffer> offered = REPORT_TOPIC.current(shared.reports());
         offered.forEach((peer, message) -> {
             if (!message.equals(adopted.get(peer))) {
                 try {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.feature.capacity.Prediction;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Measurement {
-    private static final int TOPIC = 6;
+    private static final ReportTopic TOPIC = new ReportTopic(6);
     /** How long after the rollback the verdict waits for the other nodes. */
     private static final long VERDICT_WAIT_MILLIS = 3_000;
     /** How long after the rollback a node that was cut off can still complete the report. */
@@ -108,7 +109,7 @@ final class Measurement {
     DrillReport update(boolean last) {
         long age = recorder.ageMillis();
         boolean news =
-                recordings.receive(shared.reports().current(TOPIC), age) || last || recorder.stage() != sentStage;
+                recordings.receive(TOPIC.current(shared.reports()), age) || last || recorder.stage() != sentStage;
         if (!news && age - builtMillis < REFRESH_MILLIS) {
             return null;
         }
@@ -141,7 +142,7 @@ final class Measurement {
     private void send(Recording own, long age) {
         boolean due = age < SLOW_AFTER_MILLIS || age - sentMillis >= SLOW_SEND_MILLIS;
         if (inCluster && (own.stage() != sentStage || (due && !own.finished()))) {
-            shared.reports().publish(TOPIC, PeerRecordings.encode(own, recorder::ageMillis));
+            TOPIC.publish(shared.reports(), PeerRecordings.encode(own, recorder::ageMillis));
             sentMillis = age;
         }
         sentStage = own.stage();

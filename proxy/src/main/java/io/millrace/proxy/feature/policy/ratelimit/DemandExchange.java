@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
 import io.millrace.proxy.backend.session.HashSecret;
+import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.feature.policy.ratelimit.DemandReport.KeyDemand;
 import io.millrace.proxy.feature.policy.ratelimit.DemandReport.Round;
 import io.millrace.proxy.net.loop.Seeds;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class DemandExchange {
-    static final int TOPIC = 10;
+    static final ReportTopic TOPIC = new ReportTopic(10);
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** How many reports contain a round. */
@@ -71,7 +72,7 @@ final class DemandExchange {
     }
 
     void round(Map<Long, SharedBuckets> limits, long nowNanos) {
-        Map<String, ByteBuffer> current = reports.current(TOPIC);
+        Map<String, ByteBuffer> current = TOPIC.current(reports);
         lastRounds.keySet().retainAll(current.keySet());
         current.forEach((peer, report) -> charge(peer, report, limits, nowNanos));
         publish(new Round(nextRoundId++, endRound(nowNanos)));
@@ -112,7 +113,7 @@ final class DemandExchange {
     private void publish(Round newest) {
         List<Round> rounds = Stream.concat(Stream.of(newest), earlier.stream()).toList();
         boolean idle = rounds.stream().allMatch(round -> round.keys().isEmpty());
-        reports.publish(TOPIC, (idle ? DemandReport.EMPTY : new DemandReport(rounds)).encode());
+        TOPIC.publish(reports, (idle ? DemandReport.EMPTY : new DemandReport(rounds)).encode());
         earlier = rounds.stream()
                 .limit(REPEATED_ROUNDS - 1)
                 .map(round -> new Round(
@@ -126,6 +127,6 @@ final class DemandExchange {
         used.clear();
         waiting = List.of();
         earlier = List.of();
-        reports.publish(TOPIC, DemandReport.EMPTY.encode());
+        TOPIC.publish(reports, DemandReport.EMPTY.encode());
     }
 }

@@ -32,6 +32,6 @@ public final class SimulatedLimits {
 
     /** The reports that a node has of its peers. */
     public static Collection<ByteBuffer> heard(NodeReports reports) {
-        return reports.current(DemandExchange.TOPIC).values();
+        return DemandExchange.TOPIC.current(reports).values();
     }
 }
