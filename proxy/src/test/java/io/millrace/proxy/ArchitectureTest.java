@@ -46,13 +46,13 @@ class ArchitectureTest {
      */
     private static final List<String> ORDER = List.of("""
             cli cli.upgrade cli.demo cli.rehearsal
-            node.admin node.reload node
+            node.admin node.reload node node.metrics node.cluster
             feature
             control control.client control.admin control.report control.decision
             traffic.upgrade traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream
-            net.egress net.proxyprotocol net.quic net.tls net.bandwidth net.socket net.transfer net.loop
+            net.egress net.proxyprotocol net.quic net.tls net.tls.keys net.tls.hello net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.trace
             config.ConfigReader config.spec config.route config config.policy config.tls config.value config.schema
                 config.ConfigProblem""".split("\\s+"));

@@ -7,7 +7,7 @@ import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.control.client.ConfigFile;
 import io.millrace.proxy.control.client.ExitCode;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.node.CookieSecrets;
 import io.millrace.proxy.node.TlsSetup;
 import io.millrace.proxy.node.admin.Admin;

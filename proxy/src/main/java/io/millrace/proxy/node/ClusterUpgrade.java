@@ -8,6 +8,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.shared.NodeReports;
 import io.millrace.sessionsync.shared.SharedState;

@@ -5,7 +5,7 @@ import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -11,6 +11,7 @@ import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.UdpConfig;
 import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;

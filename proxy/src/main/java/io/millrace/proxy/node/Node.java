@@ -29,6 +29,13 @@ import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.node.cluster.NodeCluster;
+import io.millrace.proxy.node.cluster.Recovery;
+import io.millrace.proxy.node.metrics.ClusterMeters;
+import io.millrace.proxy.node.metrics.MemoryMetrics;
+import io.millrace.proxy.node.metrics.NodeMeters;
+import io.millrace.proxy.node.metrics.ProcessMeters;
+import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
@@ -299,7 +306,15 @@ public final class Node {
 
     /** Makes the metrics and the admin API show the current snapshot. */
     private void publish() {
-        nodeMeters.update(admission, listeners.byName(), snapshot, logs.active(), sessions.present(), features.all());
+        nodeMeters.update(
+                admission,
+                listeners.byName(),
+                snapshot.pools(),
+                snapshot.told().tallies(),
+                snapshot.tls().fromFiles(),
+                logs.active(),
+                sessions.present(),
+                features.all());
         Config config = snapshot.config();
         List<InForce.BoundListener> bound = config.listeners().stream()
                 .map(each ->
@@ -419,11 +434,11 @@ public final class Node {
         return inheritance;
     }
 
-    NodeTls tls() {
+    public NodeTls tls() {
         return tls;
     }
 
-    NodeSessions sessionTables() {
+    public NodeSessions sessionTables() {
         return sessions;
     }
 

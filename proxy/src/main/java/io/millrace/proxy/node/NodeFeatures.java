@@ -15,6 +15,8 @@ import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.node.cluster.NodeCluster;
+import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -13,6 +13,7 @@ import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.engine.ReplicaThread;
@@ -31,7 +32,7 @@ import java.util.Map;
  * <br>Ownership: {@link #close} ends the thread of a node alone, which begins with the first pool that has a table; a cluster's ends
  * with it.
  */
-final class NodeSessions implements NodePart<Sessions> {
+public final class NodeSessions implements NodePart<Sessions> {
 
     private final String node;
     private final int workers;
@@ -131,7 +132,7 @@ final class NodeSessions implements NodePart<Sessions> {
     }
 
     /** An empty copy for at most {@code limit} sessions; null while no pool has a table. Threading: any. */
-    SessionCopy newCopyOrNull(int limit) {
+    public SessionCopy newCopyOrNull(int limit) {
         return present.isEmpty() ? null : new SessionCopy(thread, limit);
     }
 

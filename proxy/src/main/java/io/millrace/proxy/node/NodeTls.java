@@ -6,8 +6,9 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
-import io.millrace.proxy.net.tls.Loading;
 import io.millrace.proxy.net.tls.ManagedCertificates;
+import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.node.cluster.TicketSharing;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,10 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /** The certificates, keys and cookie secrets of a node, and the watch that reloads changed certificate files. */
 @NullMarked
-final class NodeTls implements NodePart<NodeTls.Material> {
+public final class NodeTls implements NodePart<NodeTls.Material> {
 
-    /** @param cookieSecrets by pool name */
-    record Material(TlsSetup tls, Map<String, Secrets> cookieSecrets) {}
+    /** The TLS set-up, and the cookie secrets by pool name. */
+    public record Material(TlsSetup tls, Map<String, Secrets> cookieSecrets) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -76,12 +77,12 @@ final class NodeTls implements NodePart<NodeTls.Material> {
     }
 
     /** What the active configuration has loaded. Threading: any. */
-    Material material() {
+    public Material material() {
         return material;
     }
 
     /** Sets what the next configuration runs with if its files cannot be used; null for nothing. Threading: any. */
-    void fallback(@Nullable Material kept) {
+    public void fallback(@Nullable Material kept) {
         fallback = kept;
     }
 

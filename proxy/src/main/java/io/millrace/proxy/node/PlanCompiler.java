@@ -12,6 +12,7 @@ import io.millrace.proxy.config.policy.PolicyKey.Merge;
 import io.millrace.proxy.config.policy.PolicyKey.Phase;
 import io.millrace.proxy.config.spec.PolicySpec;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.traffic.policy.AltSvc;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Hsts;

@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
 import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
-import io.millrace.proxy.net.tls.ClientHelloReader;
+import io.millrace.proxy.net.tls.hello.ClientHelloReader;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;

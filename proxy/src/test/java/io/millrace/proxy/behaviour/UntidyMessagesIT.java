@@ -3,7 +3,7 @@ package io.millrace.proxy.behaviour;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.net.tls.Provider;
+import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;

@@ -60,7 +60,7 @@ final class PemStartIT {
             millrace.awaitLine(line -> line.contains(" pool web: "));
 
             assertThat(Files.readAllLines(classes))
-                    .anyMatch(line -> line.contains(" io.millrace.proxy.net.tls.PrivateKeys "))
+                    .anyMatch(line -> line.contains(" io.millrace.proxy.net.tls.keys.PrivateKeys "))
                     .filteredOn(line -> line.matches(".* org\\.(bouncycastle|shredzone|jose4j)\\..*"))
                     .isEmpty();
         }

@@ -3,7 +3,7 @@ package io.millrace.proxy.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

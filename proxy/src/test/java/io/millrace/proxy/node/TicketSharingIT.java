@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.node.cluster.TicketSharing;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.ReservedPort;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.testing;
 
-import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.node.reload.Reloads;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.millrace.proxy.backend.health;
 
 import io.millrace.healthcheck.probe.CaFile;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.net.tls.FileStamp;
+import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.tls.FromFiles;
-import io.millrace.proxy.net.tls.Lifetime;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.backend.session;
 
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -6,7 +6,7 @@ import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
-import io.millrace.proxy.node.Reloads;
+import io.millrace.proxy.node.reload.Reloads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

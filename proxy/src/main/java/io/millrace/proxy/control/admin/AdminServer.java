@@ -1,7 +1,7 @@
 package io.millrace.proxy.control.admin;
 
-import io.millrace.proxy.net.tls.EcCurve;
 import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

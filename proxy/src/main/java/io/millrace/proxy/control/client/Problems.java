@@ -2,7 +2,7 @@ package io.millrace.proxy.control.client;
 
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.net.tls.FileCheck;
+import io.millrace.proxy.net.tls.keys.FileCheck;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.discovery;
 
-import io.millrace.proxy.net.tls.FileStamp;
+import io.millrace.proxy.config.value.FileStamp;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

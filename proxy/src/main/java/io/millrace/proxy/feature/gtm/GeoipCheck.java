@@ -8,7 +8,7 @@ import io.millrace.gtm.model.QuerySource.Geo;
 import io.millrace.gtm.source.GeoData;
 import io.millrace.gtm.source.MmdbFile;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;

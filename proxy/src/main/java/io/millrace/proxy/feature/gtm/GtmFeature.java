@@ -13,7 +13,7 @@ import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.ProblemReport;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;

@@ -14,7 +14,7 @@ import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.ProblemReport;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,10 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.healthcheck.probe.TlsMaterial;
 import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Trust;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,10 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.tls.PoolTlsConfig;
+import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;

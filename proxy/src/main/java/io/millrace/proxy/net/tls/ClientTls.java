@@ -2,6 +2,11 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
+import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.Provider;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;

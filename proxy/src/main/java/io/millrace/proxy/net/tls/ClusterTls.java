@@ -2,6 +2,12 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.MaterialException;
+import io.millrace.proxy.net.tls.keys.Trust;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;

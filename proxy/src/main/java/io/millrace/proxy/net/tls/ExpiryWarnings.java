@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.tls.keys.Lifetime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,5 +1,8 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

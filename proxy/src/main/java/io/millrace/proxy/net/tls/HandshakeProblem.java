@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.tls.keys.Distrust;
 import java.util.regex.Pattern;
 
 /** Why a handshake failed, in words for who runs the node. */

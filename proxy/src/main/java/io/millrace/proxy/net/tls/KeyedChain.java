@@ -1,5 +1,10 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.tls.keys.Chain;
+import io.millrace.proxy.net.tls.keys.ChainOrder;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Provider;
+import io.millrace.proxy.net.tls.keys.Trust;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.millrace.proxy.net.tls;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.keys.Trust;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;

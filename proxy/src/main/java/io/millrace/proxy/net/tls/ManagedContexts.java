@@ -1,6 +1,8 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.hello.EcCurve;
+import io.millrace.proxy.net.tls.keys.Identity;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.tls.hello.EcCurve;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,5 +1,10 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.tls.keys.Chain;
+import io.millrace.proxy.net.tls.keys.ChainOrder;
+import io.millrace.proxy.net.tls.keys.MaterialException;
+import io.millrace.proxy.net.tls.keys.PrivateKeys;
+import io.millrace.proxy.net.tls.keys.Provider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.quic.BoringSSLContextOption;
 import io.netty.handler.codec.quic.QuicSslContext;

@@ -1,6 +1,9 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.hello.EcCurve;
+import io.millrace.proxy.net.tls.hello.ServerName;
+import io.millrace.proxy.net.tls.keys.Identity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.quic.QuicSslEngine;
 import java.util.Set;

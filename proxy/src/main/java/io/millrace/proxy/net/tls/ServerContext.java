@@ -2,6 +2,10 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.tls.TlsProfile;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Provider;
+import io.millrace.proxy.net.tls.keys.Staple;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSslContextOption;

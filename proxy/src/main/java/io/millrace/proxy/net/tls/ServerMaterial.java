@@ -2,7 +2,12 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.Trust;
 import java.lang.ref.Cleaner;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,6 +2,14 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.tls.UnknownNames;
+import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.tls.hello.ClientHello;
+import io.millrace.proxy.net.tls.hello.EcCurve;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.Provider;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.DataOutput;

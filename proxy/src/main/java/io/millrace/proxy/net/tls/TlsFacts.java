@@ -1,5 +1,7 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.tls.keys.Chain;
+import io.millrace.proxy.net.tls.keys.ClientCertificate;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;

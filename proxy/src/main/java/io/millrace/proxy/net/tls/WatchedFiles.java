@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.config.value.FileStamp;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

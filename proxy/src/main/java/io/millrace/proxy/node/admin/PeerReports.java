@@ -2,7 +2,7 @@ package io.millrace.proxy.node.admin;
 
 import io.millrace.proxy.control.report.ClusterReport.Link;
 import io.millrace.proxy.control.report.ClusterReport.PeerReport;
-import io.millrace.proxy.node.NodeCluster;
+import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.replicate.ReplicaState.PeerState;
 import java.util.Comparator;

@@ -18,7 +18,6 @@ import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.node.Node;
-import io.millrace.proxy.node.Reloads;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.millrace.proxy.backend.session.SessionSeat;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.net.tls.ServerHelloReader;
+import io.millrace.proxy.net.tls.hello.ServerHelloReader;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.sessionsync.key.KeyKind;
 import io.netty.buffer.ByteBuf;

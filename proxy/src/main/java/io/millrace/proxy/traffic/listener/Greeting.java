@@ -1,10 +1,10 @@
 package io.millrace.proxy.traffic.listener;
 
-import io.millrace.proxy.net.tls.Alert;
-import io.millrace.proxy.net.tls.ClientHello;
-import io.millrace.proxy.net.tls.ClientHelloReader;
-import io.millrace.proxy.net.tls.HelloOutcome;
-import io.millrace.proxy.net.tls.HelloRefusal;
+import io.millrace.proxy.net.tls.hello.Alert;
+import io.millrace.proxy.net.tls.hello.ClientHello;
+import io.millrace.proxy.net.tls.hello.ClientHelloReader;
+import io.millrace.proxy.net.tls.hello.HelloOutcome;
+import io.millrace.proxy.net.tls.hello.HelloRefusal;
 import io.millrace.proxy.traffic.http.LastWords;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.listener;
 
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.net.tls.ClientHello;
+import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 

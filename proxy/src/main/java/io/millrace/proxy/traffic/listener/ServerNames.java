@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.listener;
 
 import io.millrace.proxy.backend.pool.PoolRoute;
-import io.millrace.proxy.net.tls.Alert;
-import io.millrace.proxy.net.tls.ClientHello;
+import io.millrace.proxy.net.tls.hello.Alert;
+import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.config.schema.Origin;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.FromFiles.Owner;
-import io.millrace.proxy.net.tls.Loading;
+import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.testing.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.millrace.proxy.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.tls.keys.Lifetime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.millrace.proxy.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.tls.hello.EcCurve;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

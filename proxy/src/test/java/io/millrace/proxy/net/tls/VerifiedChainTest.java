@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RevocationLists;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.auth;
 
+import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.net.tls.FileStamp;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

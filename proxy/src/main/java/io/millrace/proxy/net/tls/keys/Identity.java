@@ -1,0 +1,149 @@
+package io.millrace.proxy.net.tls.keys;
+
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.net.tls.hello.EcCurve;
+import java.nio.charset.StandardCharsets;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A certificate that can be shown: its chain, its private key, which belongs to it, and the authority's answer to staple.
+ *
+ * @param chain the certificate itself first
+ * @param stapleOrNull null where none is named
+ * @param names that it is for, in lower case
+ */
+public record Identity(
+        CertificateFiles files, List<X509Certificate> chain, PrivateKey key, Staple stapleOrNull, Set<String> names) {
+
+    public X509Certificate leaf() {
+        return chain.get(0);
+    }
+
+    /** The curve of its ECDSA key; null where the key is for RSA. */
+    public EcCurve curveOrNull() {
+        return EcCurve.ofOrNull(key);
+    }
+
+    /** Whether both have the same chain, key and OCSP response. */
+    public boolean isSameAs(Identity other) {
+        return chain.equals(other.chain) && key.equals(other.key) && Arrays.equals(ocspOrNull(), other.ocspOrNull());
+    }
+
+    private byte[] ocspOrNull() {
+        return stapleOrNull == null ? null : stapleOrNull.response();
+    }
+
+    /** Reads and checks the files; null when they cannot be used, and then {@code loading} has problems. */
+    public static Identity loadOrNull(CertificateFiles files, Loading loading) {
+        return loadOrNull(files, null, Provider.JDK, loading);
+    }
+
+    /**
+     * As {@link #loadOrNull(CertificateFiles, Loading)}, but what cannot be used stays as it was: the certificate with its key, or the
+     * authority's answer.
+     *
+     * @param beforeOrNull what the same files said before; null for nothing
+     * @param provider that checks the key
+     */
+    public static Identity loadOrNull(
+            CertificateFiles files, Identity beforeOrNull, Provider provider, Loading loading) {
+        Identity read = pairOrNull(files, provider, loading);
+        Identity pair = read == null ? beforeOrNull : read;
+        if (files.ocsp() == null) {
+            return pair;
+        }
+        byte[] answer = answerOrNull(files.ocsp(), loading);
+        if (answer == null && beforeOrNull != null) {
+            answer = beforeOrNull.stapleOrNull.response();
+        }
+        return pair == null || answer == null ? null : pair.with(Staple.of(files.ocsp(), answer, pair.chain));
+    }
+
+    private Identity with(Staple staple) {
+        return new Identity(files, chain, key, staple, names);
+    }
+
+    private static Identity pairOrNull(CertificateFiles files, Provider provider, Loading loading) {
+        char[] password = passwordOrNull(files.passwordFile(), loading);
+        List<X509Certificate> certificates =
+                loading.partsOrNull(files.chain(), file -> Chain.certificates(file, password));
+        boolean alreadyRefused = (password == null && files.passwordFile() != null)
+                || (certificates == null && files.key().equals(files.chain()));
+        PrivateKey key = alreadyRefused ? null : keyOrNull(files, password, loading);
+        if (certificates == null || key == null) {
+            return null;
+        }
+        List<X509Certificate> chain = ChainOrder.chainOf(key, certificates, provider);
+        if (chain.isEmpty()) {
+            loading.refuse(
+                    files.key(),
+                    "the private key in " + files.key() + " is not that of the certificate in " + files.chain()
+                            + " (expected: the key of one of the certificates in that file)");
+            return null;
+        }
+        warnOfUnused(files.chain(), certificates, chain, loading);
+        return new Identity(files, chain, key, null, Chain.names(chain.get(0)));
+    }
+
+    private static char[] passwordOrNull(FileRef fileOrNull, Loading loading) {
+        byte[] text = fileOrNull == null ? null : loading.readOrNull(fileOrNull);
+        if (text == null) {
+            return null;
+        }
+        loading.warnOfReaders(fileOrNull, "password");
+        return firstLine(text);
+    }
+
+    private static PrivateKey keyOrNull(CertificateFiles files, char[] passwordOrNull, Loading loading) {
+        byte[] file = loading.readOrNull(files.key());
+        if (file == null) {
+            return null;
+        }
+        try {
+            PrivateKey key = PrivateKeys.read(file, passwordOrNull);
+            loading.warnOfReaders(files.key(), "private key");
+            return key;
+        } catch (MaterialException e) {
+            String hint = files.key().equals(files.chain()) && e.getMessage().startsWith(PrivateKeys.NO_KEY)
+                    ? "; if the key is in another file, name it with key"
+                    : "";
+            loading.refuse(files.key(), files.key() + ": " + e.getMessage() + hint);
+            return null;
+        }
+    }
+
+    private static char[] firstLine(byte[] text) {
+        String whole = new String(text, StandardCharsets.UTF_8);
+        int end = whole.indexOf('\n');
+        String line = end < 0 ? whole : whole.substring(0, end);
+        return (line.endsWith("\r") ? line.substring(0, line.length() - 1) : line).toCharArray();
+    }
+
+    private static byte[] answerOrNull(FileRef file, Loading loading) {
+        byte[] answer = loading.readOrNull(file);
+        if (answer == null || Staple.isSuccessful(answer)) {
+            return answer;
+        }
+        loading.refuse(file, file + ": it is not an authority's answer (expected: a successful OCSP response in DER)");
+        return null;
+    }
+
+    private static void warnOfUnused(
+            FileRef file, List<X509Certificate> certificates, List<X509Certificate> chain, Loading loading) {
+        List<X509Certificate> unused = certificates.stream()
+                .filter(each -> !chain.contains(each))
+                .distinct()
+                .toList();
+        if (!unused.isEmpty()) {
+            loading.warn(file + ": ignoring " + unused.size() + " certificate(s) outside the chain of "
+                    + chain.get(0).getSubjectX500Principal() + ", such as "
+                    + unused.get(0).getSubjectX500Principal()
+                    + "; an intermediate certificate may be missing");
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.millrace.proxy.net.tls.keys;
+
+import io.millrace.proxy.config.ConfigProblem;
+import io.millrace.proxy.config.schema.FileLimits;
+import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileStamp;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One pass over the files that a part of the configuration names: their contents, how they looked when they were read, and
+ * what is wrong with them.
+ *
+ * <p>Threading: one thread. Limits: {@link #MAX_BYTES} bytes of a file. Errors: problems, in the order in which they were found.
+ */
+public final class Loading {
+
+    /** More than the largest lists of revoked certificates that are served to the public, unless the heap is small. */
+    private static final int MAX_BYTES = FileLimits.listKibibytes(32 << 10) << 10;
+
+    private static final Set<PosixFilePermission> OF_OTHERS =
+            Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
+
+    private final List<ConfigProblem> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<Path, FileStamp> stamps = new LinkedHashMap<>();
+
+    /** What makes the configuration unusable; each names its file or files. */
+    public List<ConfigProblem> problems() {
+        return List.copyOf(problems);
+    }
+
+    /** What is worth a line in the log, and no more. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    public boolean clean() {
+        return problems.isEmpty();
+    }
+
+    /** How each file looked before it was read. */
+    public Map<Path, FileStamp> stamps() {
+        return Map.copyOf(stamps);
+    }
+
+    /** Adds what is wrong with the files of {@code part}, a pass over the files of one user of many. */
+    public void add(Loading part) {
+        problems.addAll(part.problems);
+        warnings.addAll(part.warnings);
+    }
+
+    public void refuse(FileRef file, MaterialException problem) {
+        refuse(file, file + ": " + problem.getMessage());
+    }
+
+    /** A problem of one file. */
+    public void refuse(FileRef file, String message) {
+        problems.add(file.origin().problem(message));
+    }
+
+    /** Two files that are sound, and yet no engine takes them. */
+    public void refuse(CertificateFiles files, Throwable cause) {
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        refuse(
+                files.chain(),
+                "the certificate in " + files.chain() + " and the key in " + files.key() + " cannot be used: "
+                        + root.getMessage());
+    }
+
+    public void warn(String message) {
+        warnings.add(message);
+    }
+
+    /** Warns of a file with a secret that others than its user may read. A group may: that is how it is shared with a user who is not root. */
+    public void warnOfReaders(FileRef file, String what) {
+        try {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file.path());
+            if (permissions.stream().anyMatch(OF_OTHERS::contains)) {
+                warn(what + " " + file + " can be read or written by others (expected: chmod 600, or 640)");
+            }
+        } catch (IOException | UnsupportedOperationException ignored) {
+            // A file system without such permissions, or a file that went away: reading it tells.
+        }
+    }
+
+    /** The bytes of a file; null when it cannot be read, which is a problem then. */
+    public byte[] readOrNull(FileRef file) {
+        try {
+            stamps.put(file.path(), FileStamp.of(file.path()));
+            return read(file.path());
+        } catch (MaterialException e) {
+            refuse(file, e);
+            return null;
+        }
+    }
+
+    /** What a file is made of, such as certificates; null when it cannot be used, which is a problem then. */
+    <T> List<T> partsOrNull(FileRef file, Parser<T> parser) {
+        byte[] bytes = readOrNull(file);
+        try {
+            return bytes == null ? null : List.copyOf(parser.parts(bytes));
+        } catch (MaterialException e) {
+            refuse(file, e);
+            return null;
+        }
+    }
+
+    /** How the content of a file is taken apart. */
+    @FunctionalInterface
+    interface Parser<T> {
+        List<T> parts(byte[] content) throws MaterialException;
+    }
+
+    private static byte[] read(Path file) throws MaterialException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new MaterialException("it is not a file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new MaterialException("it is too large (expected: at most " + (MAX_BYTES >> 10)
+                        + " KiB; a larger Java heap allows up to 32 MiB)");
+            }
+            return bytes;
+        } catch (NoSuchFileException e) {
+            throw new MaterialException("there is no such file", e);
+        } catch (AccessDeniedException e) {
+            throw new MaterialException("it cannot be read: permission denied", e);
+        } catch (IOException e) {
+            throw new MaterialException("it cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

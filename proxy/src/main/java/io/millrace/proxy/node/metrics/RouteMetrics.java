@@ -1,0 +1,120 @@
+package io.millrace.proxy.node.metrics;
+
+import io.micrometer.core.instrument.Tags;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.stats.metrics.MeterTable;
+import io.millrace.proxy.stats.metrics.TableRegistry;
+import io.millrace.proxy.stats.tally.Phase;
+import io.millrace.proxy.stats.tally.Tally;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/** The metrics of all routes. They are kept in tables, because a node may have thousands of routes. */
+@NullMarked
+final class RouteMetrics {
+
+    private final MeterTable<Row> all = new MeterTable<>(Row::tags);
+    private final MeterTable<Row> http = new MeterTable<>(Row::tags);
+    private final MeterTable<Row> layer4 = new MeterTable<>(Row::tags);
+
+    private record Row(RouteTallies.Name name, Tally tally) {
+
+        Tags tags() {
+            return Tags.of("listener", name.listener(), "route", name.route());
+        }
+    }
+
+    RouteMetrics(TableRegistry registry) {
+        addTraffic(all);
+        addRequests(http);
+        addConnections(layer4);
+        registry.add(all);
+        registry.add(http);
+        registry.add(layer4);
+    }
+
+    /**
+     * Shows these routes from now on.
+     *
+     * @param speaksHttp by the name of a listener
+     */
+    void update(RouteTallies tallies, Predicate<String> speaksHttp) {
+        List<Row> rows = tallies.byName().entrySet().stream()
+                .map(entry -> new Row(entry.getKey(), entry.getValue()))
+                .toList();
+        all.setRows(rows);
+        http.setRows(rows.stream()
+                .filter(row -> speaksHttp.test(row.name().listener()))
+                .toList());
+        layer4.setRows(rows.stream()
+                .filter(row -> !speaksHttp.test(row.name().listener()))
+                .toList());
+    }
+
+    private static void addTraffic(MeterTable<Row> table) {
+        table.counter(
+                "millrace.route.received.bytes",
+                "Bytes received from clients; for HTTP, bodies only",
+                row -> row.tally().bytesIn());
+        table.counter(
+                "millrace.route.sent.bytes",
+                "Bytes sent to clients; for HTTP, bodies only",
+                row -> row.tally().bytesOut());
+        table.counter(
+                "millrace.route.retries",
+                "Request retries and connect retries",
+                row -> row.tally().retries());
+    }
+
+    private static void addRequests(MeterTable<Row> table) {
+        for (int digit = 0; digit < Tally.GROUPS; digit++) {
+            int group = digit;
+            table.counter(
+                    "millrace.route.requests",
+                    "Completed requests by the status class sent to the client",
+                    ListenerMeters.statusTag(group),
+                    row -> row.tally().answers(group));
+        }
+        table.histogram(
+                "millrace.route.answer.seconds",
+                "Time from the end of the request headers to the response headers",
+                Row::tally,
+                Phase.ANSWER);
+        addPercentiles(
+                table,
+                "millrace.route.answer.percentile.seconds",
+                "Percentiles of the time to response headers, over the last minute",
+                Phase.ANSWER);
+        table.histogram(
+                "millrace.route.request.seconds",
+                "Time from the end of the request headers to the end of the response",
+                Row::tally,
+                Phase.TOTAL);
+        addPercentiles(
+                table,
+                "millrace.route.request.percentile.seconds",
+                "Percentiles of the time to the end of the response, over the last minute",
+                Phase.TOTAL);
+    }
+
+    private static void addConnections(MeterTable<Row> table) {
+        table.histogram(
+                "millrace.route.connection.seconds", "Duration of layer-4 connections", Row::tally, Phase.TOTAL);
+        addPercentiles(
+                table,
+                "millrace.route.connection.percentile.seconds",
+                "Percentiles of the duration of layer-4 connections that ended in the last minute",
+                Phase.TOTAL);
+    }
+
+    private static void addPercentiles(MeterTable<Row> table, String name, String help, Phase phase) {
+        for (int permille : Registration.PERMILLES) {
+            table.gauge(
+                    name,
+                    help,
+                    Registration.percentileTag(permille),
+                    row -> Registration.seconds(row.tally(), phase, permille));
+        }
+    }
+}
