@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: any thread but a worker. Limits: listeners that do not fit into a report keep their keys to themselves.
  */
 @NullMarked
-final class TicketSharing implements Runnable {
-    static final ReportTopic TOPIC = new ReportTopic(8);
+public final class TicketSharing implements Runnable {
+    public static final ReportTopic TOPIC = new ReportTopic(8);
 
     private static final Logger LOG = LoggerFactory.getLogger(TicketSharing.class);
 
