@@ -76,6 +76,8 @@
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
     <assembly-plugin.version>3.7.1</assembly-plugin.version>
+    <source-plugin.version>3.3.1</source-plugin.version>
+    <javadoc-plugin.version>3.11.2</javadoc-plugin.version>
     <jdeb.version>1.14</jdeb.version>
     <antrun-plugin.version>3.1.0</antrun-plugin.version>
     <!-- The newest Error Prone that runs on JDK 17. -->
@@ -92,10 +94,13 @@
     <!-- Every buffer is checked for leaks. A report names the allocation; raise targetRecords to see the last accesses too. -->
     <jvm.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.leaks>
     <!-- Each TLS key passes through a key store in memory, whose password hashing would dominate the TLS tests. -->
-    <jvm.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.keys>
-    <!-- The tags of the parts of .ci/release. Each has a profile of the same name. -->
-    <test.releaseTags>soak | recovery | upgrade | conformance | packages | benchmarks</test.releaseTags>
-    <!-- A JUnit tag expression. A test with no tag, or with an unknown one, runs in the gate. -->
+    <jvm.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1 -Dorg.bouncycastle.pkcs12.store_it_count=1024</jvm.keys>
+    <!-- Each of these tags is a part of .ci/release; .ci/test-tags reads the two lines. A subject runs as the lab does. -->
+    <test.subjectTags>acme | admin | cache | cluster | config | discovery | drills | ha | http3 | import | manual | process | traffic</test.subjectTags>
+    <!-- These need other settings, and have a profile of the same name. -->
+    <test.profileTags>soak | recovery | upgrade | conformance | packages | benchmarks</test.profileTags>
+    <test.releaseTags>${test.subjectTags} | ${test.profileTags}</test.releaseTags>
+    <!-- A JUnit tag expression. -->
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
     <!-- The directory of the Java packages whose tests run. -->
     <test.root>io/millrace</test.root>
@@ -465,10 +470,10 @@
         <version>${spotless.version}</version>
         <configuration>
           <java>
+            <!-- Also sorts the imports and removes unused ones. -->
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
             <trimTrailingWhitespace/>
             <endWithNewline/>
           </java>
@@ -479,22 +484,10 @@
 
   <profiles>
     <profile>
-      <!-- The format check, Error Prone and NullAway, for .ci/lint. The rules are in .mvn/lint.xml. -->
+      <!-- Error Prone and NullAway, for .ci/lint. The rules are in .mvn/lint.xml. -->
       <id>lint</id>
       <build>
         <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
@@ -530,6 +523,43 @@
       </build>
     </profile>
     <profile>
+      <!-- Source and Javadoc jars, for publishing the libraries. -->
+      <id>library-jars</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>${source-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>${javadoc-plugin.version}</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <legacyMode>true</legacyMode>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>newer-jdk</id>
       <activation>
         <jdk>[24,)</jdk>
@@ -547,17 +577,38 @@
       </properties>
     </profile>
     <profile>
+      <!-- The tests of one subject, such as -Dsubject=acme. -->
+      <id>subject</id>
+      <activation>
+        <property>
+          <name>subject</name>
+        </property>
+      </activation>
+      <properties>
+        <test.scope>(${subject}) &amp; !(${test.profileTags})</test.scope>
+        <test.phase>integration-test</test.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The lab and all subjects. -->
+      <id>full-lab</id>
+      <properties>
+        <test.scope>(lab | ${test.subjectTags}) &amp; !(${test.profileTags})</test.scope>
+        <test.phase>integration-test</test.phase>
+      </properties>
+    </profile>
+    <profile>
       <!-- The socket contract tests, for other transports and JDKs. -->
       <id>contract</id>
       <properties>
         <test.classes>
-          ${test.root}/**/loop/*Test.java,
-          ${test.root}/**/socket/*IT.java,
-          ${test.root}/**/tls/*IT.java,
-          ${test.root}/**/upstream/*IT.java,
-          ${test.root}/**/l4/**/*IT.java,
-          ${test.root}/**/http/*IT.java,
-          ${test.root}/**/probe/*IT.java,
+          ${test.root}/**/net/loop/**/*Test.java,
+          ${test.root}/**/net/socket/**/*IT.java,
+          ${test.root}/**/net/tls/**/*IT.java,
+          ${test.root}/**/backend/upstream/**/*IT.java,
+          ${test.root}/**/traffic/l4/**/*IT.java,
+          ${test.root}/**/traffic/http/**/*IT.java,
+          ${test.root}/**/healthcheck/probe/**/*IT.java,
           ${test.root}/**/*RelayIT.java
         </test.classes>
       </properties>
@@ -584,7 +635,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Twenty upgrades under load, which needs the whole machine. -->
+      <!-- Upgrades under load, which need the whole machine. -->
       <id>upgrade</id>
       <properties>
         <test.scope>upgrade</test.scope>

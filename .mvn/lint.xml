@@ -22,6 +22,8 @@
              release="${maven.compiler.release}" encoding="UTF-8" fork="true" includeantruntime="false" createmissingpackageinfoclass="false"
              failonerror="false" errorproperty="lint.@{sources}.failed">
         <compilerarg line="-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
+        <!-- javac starts with a heap of 8 MB. A large one saves a fifth of the time. Only Linux has the last option. -->
+        <compilerarg line="-J-Xms768m -J-XX:+IgnoreUnrecognizedVMOptions -J-XX:+UseTransparentHugePages"/>
         <compilerarg line="-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED"/>
         <compilerarg line="-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED"/>
         <compilerarg line="-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED"/>

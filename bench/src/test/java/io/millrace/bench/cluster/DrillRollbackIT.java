@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The order keeps short drills away from a partition that is still healing: they could end before they arrive.
  */
-@Tag("lab")
+@Tag("drills")
 @Timeout(600)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DrillRollbackIT {

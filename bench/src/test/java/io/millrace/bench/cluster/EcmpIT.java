@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three active nodes with real BIRD and the generated files behind a BIRD router, under load from sticky clients. */
-@Tag("lab")
 @Timeout(600)
 final class EcmpIT {
     private static final String ADDRESS = "192.0.2.10";
@@ -40,6 +39,7 @@ final class EcmpIT {
     private VirtualAddressSite site;
 
     @Test
+    @Tag("ha")
     void theRouterFollowsReadinessAndEveryClientKeepsItsBackend() throws IOException {
         start(0);
 

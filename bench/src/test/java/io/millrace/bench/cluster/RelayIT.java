@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * Four Millrace processes whose links nftables cuts. Each has one seed.
  * {@code RelaySimulationTest} checks the one-second bound for relaying.
  */
-@Tag("lab")
+@Tag("cluster")
 @Timeout(600)
 final class RelayIT {
 

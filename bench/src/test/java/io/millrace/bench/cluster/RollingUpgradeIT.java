@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replaces the nodes of a cluster one by one, from a release to the current code and back. */
-@Tag("lab")
+@Tag("upgrade")
 @Timeout(600)
 final class RollingUpgradeIT {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
  * Three Millraces as their users start them, one of which is killed under load: every client is looked at.
  * {@code bench/cluster.sh takeover} does the same with five times as many, and allows only the sessions of the last 50 ms to be lost.
  */
-@Tag("lab")
+@Tag("cluster")
 @Timeout(600)
 final class TakeoverIT {
     private static final int LIVE = 10_000;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,8 +35,8 @@ final class VrrpIT {
 
     private VrrpGroup vrrp;
 
-    @Test
-    void theAddressMovesAndEveryClientKeepsItsBackend() throws IOException {
+    @BeforeEach
+    void start() throws IOException {
         assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
         site = new VirtualAddressSite(
                 VrrpGroup.ADDRESS,
@@ -45,7 +46,18 @@ final class VrrpIT {
         vrrp = new VrrpGroup(site);
         vrrp.start(site::startNode);
         assertHttp3ServedBy(vrrp.awaitOneHolder());
+    }
 
+    @Test
+    void theAddressLeavesAKilledHolderAndEveryClientKeepsItsBackend() {
+        int holder = vrrp.awaitOneHolder();
+        site.node(holder).kill();
+        site.awaitAllServed("VRRP holder killed", vrrp.awaitMoveFrom(holder), LONG_SILENCE);
+    }
+
+    @Test
+    @Tag("ha")
+    void theAddressMovesAndEveryClientKeepsItsBackend() {
         cutOffTheHolder();
         killTheHolder();
         freezeTheHolder();

@@ -39,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -287,6 +288,7 @@ class Http3ListenerIT {
     }
 
     @Test
+    @Tag("http3")
     void turningItOffDrainsItsConnectionsAndThenFreesThePort() throws Exception {
         CountDownLatch held = holdResponses();
         try (Http3Client client = site.start()) {
@@ -315,6 +317,7 @@ class Http3ListenerIT {
     }
 
     @Test
+    @Tag("http3")
     void aLeavingConnectionWaitsForAClientThatLacksTheResponse() throws Exception {
         CountDownLatch held = holdResponses();
         site.node = TestNode.start(site.setup("http2: { max-requests: 1 }"));
@@ -358,6 +361,7 @@ class Http3ListenerIT {
 
     @Test
     @ExpectedLog("memory budget")
+    @Tag("http3")
     void slowClientsCountInTheMemoryBudgetAndAreShed() throws Exception {
         site.node = TestNode.startWithBudget("16MiB", site.setup("http2: { window: 16MiB }"));
         CountDownLatch reads = new CountDownLatch(1);

@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,7 @@ class Http3RequestsIT {
     }
 
     @Test
+    @Tag("http3")
     void aClientThatDoesNotReadStopsItsBackendAndNoOtherStream() throws Exception {
         int size = 32 << 20;
         AtomicLong sent = new AtomicLong();
@@ -126,6 +128,7 @@ class Http3RequestsIT {
     }
 
     @Test
+    @Tag("http3")
     void aBackendThatDoesNotReadStopsTheUpload() throws Exception {
         CountDownLatch reads = new CountDownLatch(1);
         site.backend.script(connection -> {

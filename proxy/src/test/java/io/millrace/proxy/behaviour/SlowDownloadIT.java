@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that need longer than the idle timeout for what the kernel has buffered, so that the node writes nothing. */
-@Tag("lab")
+@Tag("traffic")
 @ExtendWith(CleanState.class)
 final class SlowDownloadIT {
 

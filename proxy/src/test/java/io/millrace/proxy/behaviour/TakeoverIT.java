@@ -213,6 +213,7 @@ class TakeoverIT {
     }
 
     @Test
+    @Tag("cluster")
     void areToldInAFloodOnceTheyGoOnAndNotAtAllWhereTheirAnswerEndsTheFlow() throws Exception {
         Node one = start("one", firstPort);
         Node other = start("other", secondPort);
@@ -239,6 +240,7 @@ class TakeoverIT {
     }
 
     @Test
+    @Tag("cluster")
     void stayWithAnEndpointThatIsDrainedWhereAHashWouldChooseAnother() throws Exception {
         Node one = start("one", firstPort);
         Node other = start("other", secondPort);
@@ -260,6 +262,7 @@ class TakeoverIT {
     /** A process that is killed has no last words: what counts is what it told while it lived, with new flows until the end. */
     @Test
     @NotOn(value = Transport.IO_URING, because = "3,000 flows of 300 KiB each exceed the test's memory budget")
+    @Tag("cluster")
     void areKnownWhenTheirNodeWasKilled() throws Exception {
         int gamePort = freePort();
         InetSocketAddress game = new InetSocketAddress("127.0.0.1", gamePort);

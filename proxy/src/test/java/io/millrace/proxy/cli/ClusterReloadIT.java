@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes reload one at a time. */
-@Tag("lab")
+@Tag("cluster")
 class ClusterReloadIT {
     @TempDir
     private Path directory;

@@ -110,6 +110,7 @@ class CtlIT {
     }
 
     @Test
+    @Tag("admin")
     void drainsAZoneInAllPoolsAndSetsAWeight() throws Exception {
         assertThat(millrace("ctl", "maintain", "a")).as(err.toString()).isZero();
         assertThat(endpoint().at("/state").asText()).isEqualTo("maintenance");
@@ -126,6 +127,7 @@ class CtlIT {
     }
 
     @Test
+    @Tag("admin")
     void letsTrafficReturnToAZoneThatIsReadyAgain() throws Exception {
         assertThat(millrace("ctl", "drain", "a")).as(err.toString()).isZero();
         Await.until("the backup serves", () -> share(1) == 100);
@@ -162,6 +164,7 @@ class CtlIT {
     }
 
     @Test
+    @Tag("admin")
     void suggestsTheNameThatWasMeant() {
         assertThat(millrace("ctl", "drain", "ap/" + ONE)).isEqualTo(2);
         assertThat(err)
@@ -186,6 +189,7 @@ class CtlIT {
                 "cluster",
                 "reload"
             })
+    @Tag("admin")
     void tellsTheSameToPeopleAndPrograms(String view) throws Exception {
         assertThat(millrace("ctl", view, "--json")).as(err.toString()).isZero();
         assertThat(new ObjectMapper().readTree(out.toString()).isObject()).isTrue();
@@ -194,6 +198,7 @@ class CtlIT {
     }
 
     @Test
+    @Tag("admin")
     void tellsWhatChangesAsItHappensUntilTheNodeEnds(@TempDir Path own) throws Exception {
         Thread following;
         try (AdminNode watched = AdminNode.start(own, TEXT)) {
@@ -213,12 +218,14 @@ class CtlIT {
     }
 
     @Test
+    @Tag("admin")
     void showsOnePictureToAScript() {
         assertThat(millrace("top", "--once")).as(err.toString()).isZero();
         assertThat(out.toString()).startsWith("test  Millrace ").contains("PER SECOND", "app/" + ONE, "app/" + OTHER);
     }
 
     @Test
+    @Tag("admin")
     void tellsProgramsHowAllStandsOnceASecond(@TempDir Path own) throws Exception {
         assertThat(millrace("top", "--json", "--once")).as(err.toString()).isZero();
         assertThat(out.toString()).hasLineCount(1);
@@ -240,6 +247,7 @@ class CtlIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"q", CTRL_C})
+    @Tag("admin")
     void fitsTheTerminalAndLeavesItAsItWas(String key) throws Exception {
         String shown = onTerminal(12, 60, key);
         String before = shown.lines().findFirst().orElseThrow();

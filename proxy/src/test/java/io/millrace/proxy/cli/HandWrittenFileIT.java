@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The real program with a file in the short forms: its environment, its routes and its warnings. */
 @Timeout(120)
-@Tag("lab")
+@Tag("config")
 final class HandWrittenFileIT {
     private static final String FILE = """
             x-base: &base { protocol: HTTP, bind: "127.0.0.1:${LISTEN_PORT:-0}" }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The state directory that a package sets, with real processes and {@code ctl}. */
-@Tag("lab")
+@Tag("process")
 class KilledNodeStateIT {
 
     private static final String ADMIN_ON = "admin on ";

@@ -99,6 +99,7 @@ final class OutgoingProxyIT {
     }
 
     @Test
+    @Tag("process")
     void ctlUsesTheProxy() throws Exception {
         try (MillraceProcess ctl = start("ctl", "status", "--address", "https://node.test:9900")) {
             awaitRequest("CONNECT node.test:9900 ");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The start of a node with unencrypted PEM files, in a child process because the tests themselves use Bouncy Castle.
  */
 @Timeout(120)
-@Tag("lab")
+@Tag("process")
 final class PemStartIT {
     @TempDir
     private Path directory;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Thread priorities change only on request. */
 @EnabledOnOs(OS.LINUX)
-@Tag("lab")
+@Tag("process")
 final class PrioritizeTrafficIT {
     private static final String PLAIN = """
             admin: { bind: "127.0.0.1:0" }

@@ -35,6 +35,7 @@ final class ProcessLogIT {
     private String admin = "";
 
     @Test
+    @Tag("process")
     void theKeyAppliesOnReloadAndAnOverrideWinsUntilReset() throws Exception {
         try (MillraceProcess millrace = new MillraceProcess("run", file("{ format: json }", 0))) {
             awaitAdmin(millrace);
@@ -58,6 +59,7 @@ final class ProcessLogIT {
     }
 
     @Test
+    @Tag("process")
     void theFlagsWinOverTheKeys() throws Exception {
         try (MillraceProcess millrace = new MillraceProcess(
                 "run", "--log-level=debug", "--log-format=text", file("{ level: error, format: json }", 0))) {
@@ -79,6 +81,7 @@ final class ProcessLogIT {
     }
 
     @Test
+    @Tag("process")
     void aPortInUseIsJson() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 MillraceProcess millrace =
@@ -90,6 +93,7 @@ final class ProcessLogIT {
     }
 
     @Test
+    @Tag("process")
     void stackTracesAndLibraryOutputAreJson() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -47,6 +47,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void leavesWithZeroAfterASigterm() throws Exception {
         try (MillraceProcess millrace = started()) {
             assertThat(millrace.lines().get(0)).matches(".* INFO  Foreground Millrace .*, Java .*, Netty .*; " + file);
@@ -57,6 +58,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void warmsItselfUpWithoutAWordOfTheNodeItUses() throws Exception {
         try (MillraceProcess millrace =
                 new MillraceProcess(List.of("-Dmillrace.rehearsal.exchanges=20"), "run", file.toString())) {
@@ -89,6 +91,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void leavesWithZeroAfterASigint() throws Exception {
         try (MillraceProcess millrace = started()) {
             millrace.signal("INT");
@@ -112,6 +115,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void servesOnForTheDelayAfterASigtermAndLeavesAtOnceWithOneAfterASecond() throws Exception {
         Files.writeString(file, "node: { shutdown-delay: 1h }\n" + Files.readString(file));
         try (MillraceProcess millrace = started()) {
@@ -143,6 +147,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void opensMovedLogsAnewAfterTheSignalThatTheRecipeForLogrotateSends() throws Exception {
         Path log = folder.resolve("access.log");
         Path moved = folder.resolve("access.log.1");
@@ -173,6 +178,7 @@ final class RunIT {
 
     /** Its return is told as one from DOWN, which it would not be had the reload forgotten it. */
     @Test
+    @Tag("process")
     void keepsAnEndpointDownAfterASighupWithAnotherProbe() throws Exception {
         int port = ReservedPort.next();
         watch(port, "interval: 100ms, rise: 2");
@@ -190,6 +196,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void keepsRunningAfterASighupWithABrokenFile() throws Exception {
         try (MillraceProcess millrace = started()) {
             Files.writeString(file, "listeners: []\npools: 5\n");
@@ -206,6 +213,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void keepsRunningAfterASighupWithAPortThatIsTaken() throws Exception {
         try (MillraceProcess millrace = started()) {
             write("first", backend.getLocalPort());
@@ -221,6 +229,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void obeysSignalsAfterAReloadForWhichThereIsNoMemory() throws Exception {
         try (MillraceProcess millrace = started("-XX:MaxDirectMemorySize=128m")) {
             String before = Files.readString(file);
@@ -238,6 +247,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void refusesAPortThatIsTakenWithOneClearMessage() throws Exception {
         write("first", backend.getLocalPort());
         try (MillraceProcess millrace = new MillraceProcess("run", file.toString())) {
@@ -252,6 +262,7 @@ final class RunIT {
     }
 
     @Test
+    @Tag("process")
     void refusesABrokenFileBeforeAnythingStarts() throws Exception {
         Files.writeString(file, "listeners: []\n");
         try (MillraceProcess millrace = new MillraceProcess("run", file.toString())) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code millrace run} sends to {@code NOTIFY_SOCKET}. */
-@Tag("lab")
+@Tag("process")
 final class SystemdNotifyIT {
     @TempDir
     private Path directory;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The priorities of the threads of a process, as the kernel tells them. */
 @EnabledOnOs(OS.LINUX)
-@Tag("lab")
+@Tag("process")
 final class TrafficFirstIT {
     private static final int SCHED_BATCH = 3;
     private static final int NICE_FIELD = 19;

@@ -144,6 +144,7 @@ class UndoReloadIT {
 
     @ParameterizedTest
     @CsvSource({"no route, web", "refused connects, db", "failed handshakes, web"})
+    @Tag("config")
     void whatAWrongFileDoesIsReverted(String fault, String listener) throws Exception {
         Certificates.write(directory, "a", Certificates.ecdsa("a"));
         int port = ReservedPort.next();
@@ -177,6 +178,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void theFailuresOfARevertedChangeDoNotExcuseItsSecondAttempt() throws Exception {
         node = AdminNode.start(directory, text);
         node.edit(text.replace("/img", "/images"));
@@ -188,6 +190,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void aBackendThatNeverRespondsIsRevertedWhenItsClientsGiveUp() throws Exception {
         broken.script(BackendScript.silent());
         node = AdminNode.start(directory, text);
@@ -208,6 +211,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void failuresThatWereThereBeforeDoNotRevert() throws Exception {
         node = AdminNode.start(directory, text);
         Runnable lost = () -> IntStream.range(0, 20).forEach(user -> get(node, "/nowhere", user));
@@ -218,6 +222,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void aRollbackEndsAGuardAndRestoresTheSessionsOfARemovedPool() throws Exception {
         node = AdminNode.start(directory, text);
         List<String> before = whoServesTheUsers();
@@ -240,6 +245,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void aRollbackRestoresTheHealthOfWhatTheChangeRemovedOrCheckedWrongly() throws Exception {
         two.script(BackendScript.http(request -> request.target().equals("/up") ? Answers.ok("two") : FAILING));
         String checked = """
@@ -272,6 +278,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void aRollbackUsesTheLoadedCertificateIfItsFilesAreGone() throws Exception {
         Certificates.write(directory, "old", Certificates.ecdsa("a"));
         Certificates.write(directory, "new", Certificates.ecdsa("a"));
@@ -291,6 +298,7 @@ class UndoReloadIT {
     }
 
     @Test
+    @Tag("config")
     void theKeyGuardsSighupAndSigtermDoesNotWaitForTheWindow() throws Exception {
         Path file = Files.writeString(directory.resolve("lb.yaml"), text);
         try (MillraceProcess process = new MillraceProcess("run", file.toString())) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Millrace processes behind one address share a certificate from a real Pebble. The test forwards that address. */
-@Tag("lab")
+@Tag("acme")
 @ExtendWith(OwnNetwork.class)
 class AcmeClusterIT {
     private static final String WWW = "www.example.test";

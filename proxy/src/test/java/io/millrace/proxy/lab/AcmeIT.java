@@ -79,6 +79,7 @@ class AcmeIT {
     }
 
     @Test
+    @Tag("acme")
     void tlsAlpn01IsAnsweredBeforeClientAuthAndBesideAFileCertificate(@TempDir Path directory) throws Exception {
         Certificates.write(directory, "file", Certificates.ecdsa("file.example.test"));
         KeyManager[] anna = Certificates.client(Certificates.authority(), "CN=anna")
@@ -107,6 +108,7 @@ class AcmeIT {
     }
 
     @Test
+    @Tag("acme")
     void dns01CoversAWildcardWithItsBaseNameAndDelegatedNames(@TempDir Path directory) throws Exception {
         List<String> names = List.of(
                 "*.shop.gtm.example.test",
@@ -132,6 +134,7 @@ class AcmeIT {
     }
 
     @Test
+    @Tag("acme")
     void aCaThatRequiresAnExternalAccountIssuesOnlyWithTheBinding(@TempDir Path directory) throws Exception {
         Files.writeString(directory.resolve("hmac"), Pebble.HMAC_KEY + "\n");
         String binding = "  external-account: { key-id: " + Pebble.KEY_ID + ", hmac-key-file: $DIR/hmac }\n";
@@ -153,6 +156,7 @@ class AcmeIT {
     }
 
     @Test
+    @Tag("acme")
     void shortLivedCertificatesRenewByAriWithoutAFailedRequestOverTcpOrHttp3(@TempDir Path directory) throws Exception {
         AcmeNode node = node(directory);
         try (Pebble ca = new Pebble(directory, SHORT_SECONDS, false)) {
@@ -199,6 +203,7 @@ class AcmeIT {
     }
 
     @Test
+    @Tag("acme")
     void aNodeRestartsWhileTheCaIsDownAndRenewsWhenItReturns(@TempDir Path directory) throws Exception {
         AcmeNode node = node(directory);
         Pebble first = new Pebble(directory, Pebble.DAYS_90, false);

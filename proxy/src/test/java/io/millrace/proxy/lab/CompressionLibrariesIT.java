@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The native encoders of bin/millrace with a noexec temp directory, and curl as the decoder. */
-@Tag("lab")
+@Tag("process")
 class CompressionLibrariesIT {
     private static final Path LAUNCHER = Path.of("..", "bin", "millrace").toAbsolutePath();
     private static final String MOUNT = "mount -t tmpfs -o noexec none \"$XDG_CACHE_HOME\" && exec \"$@\"";

@@ -24,6 +24,7 @@ class ConsulDiscoveryIT {
     }
 
     @Test
+    @Tag("discovery")
     void noRequestIsLostToDeploymentsZoneLossesOrOutagesOfTheApi(@TempDir Path directory) throws Exception {
         try (ConsulAgent consul = new ConsulAgent(directory);
                 DiscoveryScenario scenario = new DiscoveryScenario(
@@ -38,6 +39,7 @@ class ConsulDiscoveryIT {
 
     /** Consul gives all records one priority; {@link SrvPriorityIT} has two. */
     @Test
+    @Tag("discovery")
     void noRequestIsLostToDeploymentsOrOutagesOfTheNameServer(@TempDir Path directory) throws Exception {
         try (ConsulAgent consul = new ConsulAgent(directory);
                 DiscoveryScenario scenario = new DiscoveryScenario(directory, consul, SRV, "")) {

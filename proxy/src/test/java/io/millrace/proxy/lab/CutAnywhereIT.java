@@ -46,7 +46,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>Limits: {@value #LANES} connections at once. Chance: {@code -Dmillrace.cut.seed}, printed; what the peers do follows from it.
  */
-@Tag("lab")
 @Timeout(300)
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_EJECTED", "ZONE_MARKED", "FAILOVER", "PANIC_ENTERED", "POOL_EMPTY", "answer not passed on"})
@@ -115,6 +114,7 @@ final class CutAnywhereIT {
     }
 
     @Test
+    @Tag("traffic")
     void carriesNothingStrangeAndLeavesNoDescriptorAndNoPipe() throws Exception {
         cut(1_000);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code dig} and {@code curl} lines that {@code millrace demo} prints for its regions. */
-@Tag("lab")
+@Tag("manual")
 class DemoRegionsIT {
 
     @Test

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holds the report of a drill on three Millrace processes to the logs of clients that know nothing of it. */
-@Tag("lab")
+@Tag("drills")
 class DrillClusterIT {
 
     private static final int NODES = 3;

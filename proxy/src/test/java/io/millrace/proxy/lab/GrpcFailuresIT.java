@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cancelled gRPC calls, large messages, and what callers are told of backends that fail. */
-@Tag("lab")
+@Tag("traffic")
 @Timeout(60)
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_EJECTED", "PANIC_ENTERED"})

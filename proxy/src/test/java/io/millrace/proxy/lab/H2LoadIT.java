@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** HTTP/2 under h2load while the configuration is read again and the certificate is exchanged. */
-@Tag("lab")
+@Tag("traffic")
 @Timeout(180)
 @ExtendWith(CleanState.class)
 final class H2LoadIT {

@@ -76,6 +76,7 @@ final class Http3ClientsIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("http3")
     void aLargeDownloadArrivesIntact(Http3Program client) throws Exception {
         try (Http3Request request = site.request(client, "/large")) {
             request.assertBody(Http3Site.LARGE);
@@ -84,12 +85,14 @@ final class Http3ClientsIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("http3")
     void aLargeUploadArrivesIntact(Http3Program client) throws Exception {
         assertUpload(client, Http3Site.LARGE);
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("http3")
     void bothDirectionsSurviveTwoPercentOfPacketLoss(Http3Program client) throws Exception {
         try (Http3Request request = site.request(client, "/medium", TX_LOSS, RX_LOSS)) {
             request.assertBody(Http3Site.MEDIUM);
@@ -107,6 +110,7 @@ final class Http3ClientsIT {
     }
 
     @Test
+    @Tag("http3")
     void aResponseStreamsBeforeTheBackendHasEndedIt() throws Exception {
         try (Http3Request ngtcp2 = site.request(NGTCP2, "/held");
                 Http3Request aioquic = site.request(AIOQUIC, "/held")) {
@@ -123,6 +127,7 @@ final class Http3ClientsIT {
     /** A client that migrates needs a spare connection ID and validates its new path. Behind a NAT it does neither. */
     @ParameterizedTest(name = "NAT: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("http3")
     void ngtcp2ChangesItsPortBeforeItsRequest(boolean nat) throws Exception {
         List<String> options = new ArrayList<>(List.of("--change-local-addr=500ms", "--delay-stream=1s"));
         if (nat) {
@@ -132,6 +137,7 @@ final class Http3ClientsIT {
     }
 
     @Test
+    @Tag("http3")
     void aioquicChangesItsPortDuringADownload() throws Exception {
         assertPortChanges(AIOQUIC, "--nat-rebinding");
     }

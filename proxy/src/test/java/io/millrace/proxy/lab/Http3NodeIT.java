@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP/3 with ngtcp2 and aioquic on a wildcard address, and through a reload, a stop and an upgrade of the node. */
-@Tag("lab")
+@Tag("http3")
 @Timeout(180)
 final class Http3NodeIT {
     @TempDir

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes follow a real kube-apiserver, with the rights that {@code examples/kubernetes} gives them. */
-@Tag("lab")
+@Tag("discovery")
 @ExtendWith(OwnNetwork.class)
 class KubernetesDiscoveryIT {
     @BeforeEach

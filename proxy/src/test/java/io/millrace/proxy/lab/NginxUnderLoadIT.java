@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two zones of nginx that close connections, reload, die and come back while requests flow; no client notices. */
-@Tag("lab")
+@Tag("traffic")
 @Timeout(180)
 @ExtendWith(CleanState.class)
 final class NginxUnderLoadIT {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** EADDRNOTAVAIL in German: a node in a network namespace without IPv6 has an IPv6 and an IPv4 endpoint in each pool. */
-@Tag("lab")
+@Tag("traffic")
 class NoSourceAddressIT {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String WITH_LOOPBACK = "ip link set lo up && exec \"$@\"";

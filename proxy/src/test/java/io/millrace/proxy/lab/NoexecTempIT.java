@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** bin/millrace in a private mount namespace in which the temp and cache directories are noexec. */
-@Tag("lab")
+@Tag("process")
 class NoexecTempIT {
     private static final Path LAUNCHER = Path.of("..", "bin", "millrace").toAbsolutePath();
     private static final String MOUNT = "mount -t tmpfs -o noexec none \"$XDG_CACHE_HOME\" && exec \"$@\"";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real primary and replica behind a {@code tcp} listener with a leader check, through a planned switchover. */
-@Tag("lab")
+@Tag("ha")
 @ExtendWith(CleanState.class)
 @ExpectedLog("^[A-Z_]+ seq=")
 class PostgresqlSwitchoverIT {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Prometheus that runs with the examples asks a node. */
-@Tag("lab")
+@Tag("admin")
 @ExtendWith(CleanState.class)
 class PrometheusIT {
     private static final Path EXAMPLES = Path.of("..", "examples");

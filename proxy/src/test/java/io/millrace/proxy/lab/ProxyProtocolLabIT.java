@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The PROXY protocol with the program it comes from on either side, and with curl. */
-@Tag("lab")
+@Tag("traffic")
 @Timeout(60)
 @ExtendWith(CleanState.class)
 final class ProxyProtocolLabIT {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Health check steps find the primary of two real Redis servers, in a network namespace with only loopback. */
-@Tag("lab")
+@Tag("ha")
 class RedisFailoverIT {
     private static final String PASSWORD = "hunter2";
     private static final int LISTENER = 6379;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node and a data center in two network namespaces, joined by two lines and a slower path, as in docs/recovery/LINKS.md. */
-@Tag("lab")
+@Tag("ha")
 @Timeout(180)
 class RedundantLinksIT {
 

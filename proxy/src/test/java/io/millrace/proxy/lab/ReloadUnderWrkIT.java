@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program under full load by wrk, while signals tell it to reload and to stop. */
-@Tag("lab")
+@Tag("config")
 @Timeout(120)
 @ExtendWith(CleanState.class)
 final class ReloadUnderWrkIT {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The examples of routes between curl and nginx. Only their addresses are changed. */
-@Tag("lab")
+@Tag("manual")
 final class RouteExamplesIT {
 
     private static final Path EXAMPLES = Path.of("..", "examples");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Source ports and lost packets, in a network namespace of its own. */
-@Tag("lab")
+@Tag("traffic")
 class SourceAddressPoolIT {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node follows SRV records of two priorities on a real Unbound. */
-@Tag("lab")
+@Tag("discovery")
 @ExtendWith(OwnNetwork.class)
 class SrvPriorityIT {
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client, a node and a backend in three network namespaces, with the routing commands of the manual. */
-@Tag("lab")
+@Tag("traffic")
 @Timeout(180)
 class TransparentPoolIT {
 

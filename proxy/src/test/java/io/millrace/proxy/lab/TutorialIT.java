@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * consecutive lines of the output of the block before it. A block that starts with curl changes nothing, and is
  * repeated until it prints that output, as a reader would repeat it.
  */
-@Tag("lab")
+@Tag("manual")
 final class TutorialIT {
     private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
     private static final Duration BOUND = Duration.ofSeconds(90);

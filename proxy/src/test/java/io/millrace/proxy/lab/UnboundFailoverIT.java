@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * DNS failover as clients see it through a real Unbound. The region of one service is killed, so that it refuses
  * connections; that of another is frozen, so that it is silent. Both fail over to a third region.
  */
-@Tag("lab")
 class UnboundFailoverIT {
 
     private static final List<String> SERVICES = List.of("killed", "frozen");
@@ -63,6 +62,7 @@ class UnboundFailoverIT {
     private int httpPort;
 
     @Test
+    @Tag("ha")
     void everyClientReachesTheOtherRegion() throws Exception {
         failOver(Duration.ofSeconds(2));
     }

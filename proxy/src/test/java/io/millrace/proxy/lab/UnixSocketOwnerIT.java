@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose only capability is CAP_CHOWN can neither connect to a socket file that it gave away nor chmod it. */
-@Tag("lab")
+@Tag("process")
 @Timeout(180)
 class UnixSocketOwnerIT {
 

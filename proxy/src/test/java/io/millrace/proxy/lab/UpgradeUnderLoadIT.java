@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link UpgradeRounds} in namespaces with no route out, whose processes all end with it. */
-@Tag("lab")
 @Timeout(900)
 final class UpgradeUnderLoadIT {
     /** The shell stays, because process 1 must reap each successor once its parent is gone. */
@@ -20,6 +19,7 @@ final class UpgradeUnderLoadIT {
     private Path directory;
 
     @Test
+    @Tag("upgrade")
     void twoUpgradesLoseNothing() throws Exception {
         run(2, "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START);
     }

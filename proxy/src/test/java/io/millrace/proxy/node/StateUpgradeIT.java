@@ -116,6 +116,7 @@ final class StateUpgradeIT {
     }
 
     @Test
+    @Tag("upgrade")
     void aPrimaryZoneStaysDownAndThenInItsHoldDown() throws Exception {
         SwitchableCheck check = closing(new SwitchableCheck());
         String text = WEB + """

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * TLS session resumption across real nodes. Each node has its own certificate, so a resumed session shows where it
  * began.
  */
-@Tag("lab")
+@Tag("cluster")
 final class TicketSharingIT {
     @TempDir
     private Path directory;

@@ -63,6 +63,7 @@ class ReplicationTlsIT {
 
     /* A byte every 50 ms of a greeting that says it is 16,384 bytes long: it would take a quarter of an hour. */
     @Test
+    @Tag("cluster")
     void aStrangerWhoSaysOneByteAfterTheOtherHoldsHisPlaceForNoLongerThanOneWhoIsSilent() throws Exception {
         LiveNode one = start("one", null, OURS.member("one"));
         await(() -> one.sees(1));

@@ -184,6 +184,7 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
     void noRequestFailsWhereverTheSuccessorFailsNorWhenOneTakesOver() throws Exception {
         try (NotifySocket systemd = new NotifySocket(directory.resolve("notify").toString())) {
             Process old =
@@ -235,6 +236,7 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
     void aSuccessorThatIsToldToStopDoesNotTakeOver() throws Exception {
         start(Map.of());
 
@@ -265,6 +267,7 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
     void aSecondUpgradeWaitsForTheProcessThatStillDrains() throws Exception {
         Process first = start(Map.of());
         try (RawClient slow = RawClient.connect(web)) {
@@ -282,6 +285,7 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
     void refusesWhileAReloadMayBeRevertedAndAfterItWas() throws Exception {
         String admin = "127.0.0.1:" + ReservedPort.next();
         config += "admin: { bind: \"" + admin + "\" }\n";
@@ -300,6 +304,7 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
     void aStopEndsAnUpgradeAndItsSuccessor() throws Exception {
         Process node = start(Map.of());
         CompletableFuture<Outcome> outcome =
@@ -318,6 +323,7 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
     void theMainProcessOfAContainerRefusesAndAnotherUserCannotConnect() throws Exception {
         assumeTrue(KernelFiles.uid("self") == 0, "needs root");
         start(Map.of(), "unshare", "--pid", "--fork", "--kill-child");

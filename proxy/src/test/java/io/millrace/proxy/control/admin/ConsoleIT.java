@@ -144,6 +144,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void ratesAndLatenciesAreThoseOfTheTraffic() {
         browser.await("Number(document.querySelector('#totals dd').textContent) > 0");
         for (String row : List.of(".listener", ".pool", ".zoneline", ".endpoint")) {
@@ -153,6 +154,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void whoServesInNeedAndWhoWaitsForTrafficIsTold() throws Exception {
         node.edit(twoZones(0).replace("    zones:", "    failover: { failback: manual }\n    zones:"));
         assertThat(node.reloads().reload().problems()).isEmpty();
@@ -193,6 +195,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void aZoneIsDrainedInAllPools() {
         go("Drain zone-a in all pools");
         browser.press(Browser.ENTER);
@@ -202,6 +205,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void aLongListOfProblemsUnfolds() throws IOException {
         for (RecordingBackend each : List.of(one, two, backup)) {
             node.change("/pools/shop/endpoints/" + each.address(), "{\"state\": \"draining\"}");
@@ -217,6 +221,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void tellsWhichEndpointAClientIsBoundToAndHowTheClusterIs() throws Exception {
         browser.runFirst("""
                 const asked = window.fetch;
@@ -244,6 +249,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void anEndpointIsDrainedAndRestoredByAFewKeys() {
         steer("Drain", one.address());
         browser.press("new disk" + Browser.ENTER);
@@ -301,6 +307,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void aSilentNodeIsSeenAsSuchUntilItAnswersAgain() throws Exception {
         int port = node.admin().address().getPort();
         traffic.close();
@@ -318,6 +325,7 @@ public class ConsoleIT {
 
     /** The page does not ask by itself here, so whatever it shows it has heard of. */
     @Test
+    @Tag("admin")
     void eventsAreHeardAlsoWhenTheirStreamWasCut() throws Exception {
         browser.runFirst("""
                 const later = window.setTimeout;
@@ -339,6 +347,7 @@ public class ConsoleIT {
 
     /** More tabs than a browser has connections to one node. */
     @Test
+    @Tag("admin")
     void tabsDoNotKeepEachOtherFromTheNode() throws Exception {
         int tabs = 0;
         try {
@@ -416,6 +425,7 @@ public class ConsoleIT {
     }
 
     @Test
+    @Tag("admin")
     void fiveHundredEndpointsAreAllReachedByPaging() throws Exception {
         reloadWithFiveHundredEndpoints();
         browser.open("about:blank");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Preview and rollback in the console, in a real browser. */
-@Tag("lab")
+@Tag("admin")
 class ReloadConsoleIT {
     private static final Path PICTURES = Path.of("target", "console");
 

@@ -92,6 +92,7 @@ class SharedOverridesIT {
     }
 
     @Test
+    @Tag("cluster")
     void overridesAreLocalUnlessACallSaysOtherwise() throws Exception {
         overrides = "local";
         AdminNode n0 = start(0);
@@ -113,6 +114,7 @@ class SharedOverridesIT {
     }
 
     @Test
+    @Tag("cluster")
     void nodesThatDecidedApartConvergeAndAClearedOverrideDoesNotReturn() throws Exception {
         AdminNode n0 = start(0);
         AdminNode n1 = start(1);
@@ -133,6 +135,7 @@ class SharedOverridesIT {
     }
 
     @Test
+    @Tag("cluster")
     void aRestartedNodeStaysOnTheBackupWithItsPeersUntilOneFailbackMovesAll() throws Exception {
         AdminNode n0 = startWithoutState(0);
         AdminNode n1 = startWithoutState(1);

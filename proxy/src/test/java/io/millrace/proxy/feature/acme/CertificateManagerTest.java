@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,7 @@ class CertificateManagerTest {
     }
 
     @Test
+    @Tag("acme")
     void aNodeThatJoinsGetsMoreCertificatesThanOneReportHoldsAndOrdersNone() {
         cluster.names = IntStream.range(0, 90).mapToObj(i -> "n" + i + ".test").collect(Collectors.toSet());
         start("one");
@@ -131,6 +133,7 @@ class CertificateManagerTest {
     }
 
     @Test
+    @Tag("acme")
     void aRestartLoopDuringOrdersKeepsToTheBackoff() {
         int started = 0;
         for (int seconds = 0; seconds < 3600; seconds += 6) {

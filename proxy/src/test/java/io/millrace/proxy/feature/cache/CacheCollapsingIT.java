@@ -117,7 +117,7 @@ final class CacheCollapsingIT {
     }
 
     @ParameterizedTest
-    @Tag("lab")
+    @Tag("cache")
     @CsvSource({"false", "true"})
     void followersLeaveAStuckRequestWhoseLateResponseReplacesNothing(boolean begun) throws Exception {
         Held first = begin(2);
@@ -133,7 +133,7 @@ final class CacheCollapsingIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void anothersTimeoutLeavesAFollowerItsOwnTime() throws Exception {
         site.reload(CachedSite.config("", "pool: app, cache: on, timeouts: { request: 2s }"));
         begin(1);
@@ -246,7 +246,7 @@ final class CacheCollapsingIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void aPauseOfTheBackendDoesNotCountAgainstItsClients() throws Exception {
         site.reload(CachedSite.config("", "pool: app, cache: on, timeouts: { client-idle: 500ms }"));
         Held first = begin(1);
@@ -276,7 +276,7 @@ final class CacheCollapsingIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void followersOfASlowPageRetryOneByOneAndTheFirstResponseServesTheRest() throws Exception {
         Held first = begin(20);
         List<Held> retries = List.of(site.nextHeld(), site.nextHeld());
@@ -292,7 +292,7 @@ final class CacheCollapsingIT {
     }
 
     @ParameterizedTest
-    @Tag("lab")
+    @Tag("cache")
     @CsvSource({"ETag: \"1\", 1", "X-Generated: 1, 1000"})
     void noFollowerStreamsATrickleOrAPageThatCannotBeResumed(String header, int bytes) throws Exception {
         Held first = begin(1);

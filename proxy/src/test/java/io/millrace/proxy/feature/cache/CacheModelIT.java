@@ -24,7 +24,7 @@ final class CacheModelIT {
     private static final int SEEDS = 100;
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void bothRulesHold() throws Exception {
         assertRulesHold(Long.getLong("millrace.test.seed", 0));
     }

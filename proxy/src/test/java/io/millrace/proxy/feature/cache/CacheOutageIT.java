@@ -67,7 +67,7 @@ final class CacheOutageIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void oneBrokenPageDoesNotMakeTheOthersStale() throws Exception {
         try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
             site.respond("old", EXPIRED);
@@ -99,7 +99,7 @@ final class CacheOutageIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void aFailingPoolGetsOneRequestAtATimeAndNoClientWaitsForIt() throws Exception {
         try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
             site.respond("old", EXPIRED);
@@ -144,7 +144,7 @@ final class CacheOutageIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void aHangingBackendIsNotAwaitedAndItsLateResponseIsStored() throws Exception {
         try (CachedSite site = CachedSite.start("pool: app, cache: on, timeouts: { request: 10m }")) {
             site.respond("old", EXPIRED);
@@ -199,7 +199,7 @@ final class CacheOutageIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cache")
     void aPageThatTakesItsUsualTimeIsAwaited() throws Exception {
         try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
             for (String version : List.of("1", "2")) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client that streams a slow download from another client's request, which then ends, stalls or fails. */
-@Tag("lab")
+@Tag("cache")
 final class CacheStreamingIT {
 
     private static final String BODY = CachedSite.noise(1, 8 << 20);

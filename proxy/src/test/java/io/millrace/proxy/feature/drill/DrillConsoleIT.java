@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drills, capacity and links in the console, in a real browser. */
-@Tag("lab")
+@Tag("drills")
 class DrillConsoleIT {
 
     private static final Path PICTURES = Path.of("target", "console");

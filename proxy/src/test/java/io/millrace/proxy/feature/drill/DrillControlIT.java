@@ -91,6 +91,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void anEndpointThatReallyDiedStaysOutAndItsFailureHoldsTheTraffic() throws Exception {
         AdminNode node = start("n0", "");
         node.change("/drills/start", START);
@@ -106,6 +107,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void drainingTheLastSurvivorOrRenamingTheTargetEndsTheDrill() throws Exception {
         AdminNode node = start("n0", "");
         node.change("/drills/start", START);
@@ -122,6 +124,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void aTimedDrillResumesAfterARestartWithItsEndTimeAndItsAbortRules() throws Exception {
         AdminNode node = start("n0", "");
         JsonNode started = node.change("/drills/start", START).path("drill");
@@ -155,6 +158,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void aWrongClockCannotProlongADrill() throws Exception {
         AdminNode node = start("n0", "");
         startWithClockOffset(node, "1m", Duration.ofMinutes(-10));
@@ -168,6 +172,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void aHoldSurvivesARestartAndRaisesAnAlarmInsteadOfEnding() throws Exception {
         AdminNode node = start("n0", "");
         node.change("/drills/start", START.replace("{\"plan", "{\"hold\": true, \"plan"));
@@ -190,6 +195,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void ofSimultaneousDrillsOneRunsOnAllNodesUntilTheSurvivorReallyFails() throws Exception {
         List<AdminNode> nodes = startCluster(3);
 
@@ -208,6 +214,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void aFailedNodeIsUnreadyAndStillServesUntilTheDrillEndsOrNoOtherIsLeft() throws Exception {
         List<AdminNode> nodes = startCluster(2);
         AdminNode failed = nodes.get(0);
@@ -234,6 +241,7 @@ final class DrillControlIT {
     }
 
     @Test
+    @Tag("drills")
     void aHeldNodeIsReadyAndRaisesAnAlarmWhenNoOtherIsLeft() throws Exception {
         List<AdminNode> nodes = startCluster(2);
         AdminNode failed = nodes.get(0);

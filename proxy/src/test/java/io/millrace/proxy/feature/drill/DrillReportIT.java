@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reports of drills on real nodes, against what the test's own requests saw. */
-@Tag("lab")
+@Tag("drills")
 class DrillReportIT {
     private static final String LATEST = "/drills/reports/latest";
     private static final String LOSE_A = "{ name: lose-a, fail: [ { zone: a } ], expect: { failed-requests: 0 } }";

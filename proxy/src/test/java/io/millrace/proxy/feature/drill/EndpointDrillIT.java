@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** One endpoint of three dies or freezes under idempotent requests. */
-@Tag("lab")
+@Tag("drills")
 @ExtendWith(CleanState.class)
 @ExpectedLog("pool=web")
 class EndpointDrillIT {

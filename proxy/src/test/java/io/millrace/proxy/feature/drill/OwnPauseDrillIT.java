@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The balancer itself is frozen, or its machine's clock jumps: no endpoint is to blame, and none is blamed. */
-@Tag("lab")
+@Tag("drills")
 class OwnPauseDrillIT {
     private static final List<Path> FAKETIME = Stream.of("x86_64", "aarch64")
             .map(machine -> Path.of("/usr/lib/" + machine + "-linux-gnu/faketime/libfaketimeMT.so.1"))

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A whole primary zone dies, vanishes or bounces under load, and comes back. */
-@Tag("lab")
+@Tag("drills")
 @ExtendWith(CleanState.class)
 @ExpectedLog("pool=web")
 class ZoneDrillIT {

@@ -278,7 +278,7 @@ final class GtmConfigTest {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("config")
     void stopsAliasesThatMultiplyServices() {
         String blocks = IntStream.range(0, 1000)
                 .mapToObj(i -> "10." + i / 256 + "." + i % 256 + ".0/24")
@@ -294,7 +294,7 @@ final class GtmConfigTest {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("config")
     void stopsAtAWordOfManyMebibytes() {
         assertThat(invalid("gtm: " + "a".repeat(20 << 20)))
                 .singleElement()

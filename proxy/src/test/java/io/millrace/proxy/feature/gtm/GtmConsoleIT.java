@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a node that runs only the traffic manager. */
-@Tag("lab")
+@Tag("admin")
 @ExtendWith(CleanState.class)
 @ExpectedLog({"ENDPOINT_DOWN", "POOL_EMPTY", "FAILOVER"})
 class GtmConsoleIT {

@@ -119,6 +119,7 @@ class CollectorsIT {
     }
 
     @Test
+    @Tag("admin")
     void aTraceOfAStrangerIsToldByTheSameShareAndGoesOnUnderThisSpan() throws Exception {
         try (TestNode node = node(collector.getAddress().getPort())) {
             String sent =
@@ -130,6 +131,7 @@ class CollectorsIT {
     }
 
     @Test
+    @Tag("admin")
     void aStrangerCannotHaveItsTracesToldWhereNoneAre() throws Exception {
         try (TestNode node = node(collector.getAddress().getPort(), "0%")) {
             assertThat(node.exchange(GET + "traceparent: " + THEIRS + "\r\n\r\n")
@@ -140,6 +142,7 @@ class CollectorsIT {
     }
 
     @Test
+    @Tag("admin")
     void aTrustedProxyDecidesItselfWhichTracesAreToldAlsoOverHttp2() throws Exception {
         String[] trusting = {"forwarded: { trusted-proxies: [ 127.0.0.1 ] }", "http2: { enabled: on }"};
         try (TestNode node = node(collector.getAddress().getPort(), "0%", trusting);
@@ -173,6 +176,7 @@ class CollectorsIT {
     }
 
     @Test
+    @Tag("admin")
     void aCollectorThatIsNamedLaterLearnsSinceWhenMetersCount() throws Exception {
         int port = collector.getAddress().getPort();
         String text = Setup.http(backend.address())
@@ -197,6 +201,7 @@ class CollectorsIT {
 
     /** Each full batch leaves long before the interval is over. */
     @Test
+    @Tag("admin")
     void aBusyNodeTellsItsSpansAheadOfTime() throws Exception {
         String traces = "tracing: { sample: 100%%, otlp: { url: \"http://127.0.0.1:%d/v1/traces\", interval: 1m } }\n";
         try (TestNode node = TestNode.start(Setup.http(List.of(), List.of(), backend.address())
@@ -229,6 +234,7 @@ class CollectorsIT {
 
     @Test
     @ExpectedLog({"the collector 127.0.0.1 does not take spans", "the collector 127.0.0.1 does not take meters"})
+    @Tag("admin")
     void aCollectorThatIsGoneCostsSpansAndNoTraffic() throws Exception {
         try (TestNode node = node(ReservedPort.next())) {
             for (int i = 0; i < 20; i++) {

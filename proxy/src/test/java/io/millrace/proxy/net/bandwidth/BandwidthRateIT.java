@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bandwidth groups in real time: their rates as the receivers see them, and the timeouts of throttled connections. */
-@Tag("lab")
 class BandwidthRateIT {
     private static final Duration WINDOW = Duration.ofSeconds(3);
     private static final String BODY = "x".repeat(40_000);
@@ -124,6 +123,7 @@ class BandwidthRateIT {
 
     /** A busy machine can only lower a rate. {@link ShaperTest} checks that a group reaches its rate. */
     @Test
+    @Tag("traffic")
     void separateGroupsAllMakeProgressAndNoneExceedsItsRate() throws Exception {
         List<Load> loads = startLoads();
         awaitBytesOf(2, loads);
@@ -160,6 +160,7 @@ class BandwidthRateIT {
 
     /** Each transfer takes longer than the timeouts, and stays far below the minimum body rate. */
     @Test
+    @Tag("traffic")
     void waitingForTheGroupIsNoTimeout() throws Exception {
         Files.writeString(folder.resolve("file"), BODY);
         RecordingBackend http = open(RecordingBackend.start(BackendScript.http(request -> Answers.ok(BODY))));

@@ -94,6 +94,7 @@ class AdminDocIT {
     }
 
     @Test
+    @Tag("manual")
     void itsCommandsWork() throws Exception {
         assumeThat(Path.of("/usr/bin/curl")).exists();
         try (AdminNode node = AdminNode.start(folder, NODE)) {
@@ -115,6 +116,7 @@ class AdminDocIT {
     }
 
     @Test
+    @Tag("manual")
     void theQuestionsOfAnIncidentAreAnswered() throws Exception {
         assumeThat(Path.of("/usr/bin/curl")).exists();
         List<String> commands = COMMAND.matcher(read("OPERATIONS.md"))

@@ -10,6 +10,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,7 @@ final class RateLimitSimulationTest {
         "2, 100, 20, 2",
         "8, 200, 200, 20"
     })
+    @Tag("cluster")
     void admitsWithinTenPercentOfTheRateInEveryTenSeconds(int size, int rate, int burst, double excess) {
         start(size, "rate: " + rate + "/s, burst: " + burst);
         // Uses up the burst.
@@ -219,6 +221,7 @@ final class RateLimitSimulationTest {
     }
 
     @Test
+    @Tag("cluster")
     void aMillionKeysStayBoundedAndDoNotHideAHeavyOne() {
         start(3, "rate: 100/s, max-keys: 5000");
         offer(5, 1_000, Spread.EVEN);

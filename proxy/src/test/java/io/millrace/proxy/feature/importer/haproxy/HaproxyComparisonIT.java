@@ -83,6 +83,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void phasesBeatTheOrderOfTheFileAndRoutingSeesTheNewPath(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -114,6 +115,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void replacePathReplacesTheWholePath(@TempDir Path directory) throws Exception {
         compare(directory, FRONTEND + """
                 use_backend middle if { path_beg /m }
@@ -140,6 +142,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void redirectsAndLocalResponsesAreTheSame(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -170,6 +173,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void headerRulesSeeEarlierEditsAndVariablesKeepTheOldValue(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -194,6 +198,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void denialsSeeCookiesFlagsAndTextAsHaproxyDoes(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>(List.of(get("/"), get("/flag"), get("/six"), get("/?stats")));
         Stream.of(
@@ -222,6 +227,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void aDenialSeesEveryHostAndRepeatedValue(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -244,6 +250,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void routesThatShareAStickTableCountTogether(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -259,6 +266,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void theCacheSharesOnlyWhatHaproxyShares(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = Stream.of(
                         get("/a").withHeader("Cookie: sid=ann"),
@@ -293,6 +301,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void withoutReuseABackendConnectionServesOneClient(@TempDir Path directory) throws Exception {
         assertBoth(directory, FRONTEND + "default_backend c\n" + BACKENDS + "http-reuse never\n", 20, comparison -> {
             int before = comparison.backend("C").connections().size();
@@ -304,6 +313,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void strictSniRefusesAClientWithoutAName(@TempDir Path directory) throws Exception {
         Certificates.PemFiles pem = Certificates.write(directory, "made", Certificates.ecdsa("app.test"));
         Files.writeString(directory.resolve("app.pem"), Files.readString(pem.chain()) + Files.readString(pem.key()));
@@ -318,6 +328,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void connectionRulesTakeTheFirstMatch(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -334,6 +345,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void passwordsRatesAndTheStatisticsPageStillKeepRequestsOut(@TempDir Path directory) throws Exception {
         // The password is "secret".
         String hash = "$5$millrace$bBK/qwNbJD/KJP.XimbPeN6zYUg2AOnKQZKOfdvGjR0";
@@ -369,6 +381,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void onlyTheFirstLiveBackupServesAndThePrimaryReturnsAtOnce(@TempDir Path directory) throws Exception {
         String source = DEFAULTS + """
                 defaults
@@ -406,6 +419,7 @@ class HaproxyComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void randomRulesBehaveAlike(@TempDir Path directory) throws Exception {
         for (int seed = 0; seed < Integer.getInteger("millrace.test.seeds", 2); seed++) {
             RandomRules random = new RandomRules(seed);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a file holds, the import ends with a result or a message, and never with an exception. */
-@Tag("lab")
+@Tag("import")
 class HaproxyMutationTest {
 
     private static final String SOURCE = """

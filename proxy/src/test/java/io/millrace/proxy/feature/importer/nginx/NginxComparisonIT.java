@@ -78,6 +78,7 @@ class NginxComparisonIT {
                     it -> it.aspect().equals("response location") && it.peer().endsWith(it.millrace())));
 
     @Test
+    @Tag("import")
     void prefixesAreStringsOfTheDecodedPathAndLocationsKeepTheirPrecedence(@TempDir Path directory) throws Exception {
         compareServer(
                 directory,
@@ -119,6 +120,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void hostsFindTheirServerAndNeverFallThroughToAnother(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>();
         for (String host : List.of(
@@ -142,6 +144,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void proxyPassChangesThePathAndHostAsNginxDoes(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>(
                 around("/plain", "/strip/", "/odd", "/glue/", "/exact", "/var/", "/group/", "/whole", "/name/", "/"));
@@ -172,6 +175,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void oneHeaderDirectiveCancelsTheInheritedOnesAndErrorsGetOnlyThoseMarkedAlways(@TempDir Path directory)
             throws Exception {
         List<SampleRequest> requests = new ArrayList<>();
@@ -242,6 +246,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void anAuthenticationServiceDecidesAndNamesTheUser(@TempDir Path directory) throws Exception {
         compareServer(
                 directory,
@@ -262,6 +267,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void rewritesRouteAgainAndConditionsBecomeRoutes(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>(around(
                 "/old/", "/old/closed", "/cut/", "/user/7", "/moved/", "/page.htm", "/away", "/twice/", "/mapped"));
@@ -314,6 +320,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void filesFallBackAsInTryFilesAndABackendCanNameOne(@TempDir Path directory) throws Exception {
         for (String name : List.of(
                 "www/index.html",
@@ -374,6 +381,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void theCacheKeepsApartTheRequestsThatNginxKeepsApart(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>();
         for (String path : List.of("/cookie", "/joined", "/mapped", "/set", "/set/%63art", "/key")) {
@@ -402,6 +410,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void locationsAndServersCountTogetherInOneZone(@TempDir Path directory) throws Exception {
         compare(
                 directory,
@@ -430,6 +439,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void aClientsSecondRequestAtOnceIsRejected(@TempDir Path directory) throws Exception {
         Files.write(directory.resolve("large"), new byte[1 << 20]);
         try (PeerComparison comparison = comparison(directory, """
@@ -452,6 +462,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void aServerGetsOnlyItsOwnIpFamilyAndTheEmptyNameGetsRequestsWithoutAHost(@TempDir Path directory)
             throws Exception {
         try (PeerComparison comparison = comparison(directory, """
@@ -476,6 +487,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void uploadsKeepTheMediaTypesThatStopBrowsersFromRunningThem(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>(List.of(get("/uploads/"), get("/images/")));
         for (String name : List.of("index.html", "a.SVG", "a.png", "a.png.html")) {
@@ -494,6 +506,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void unusualRequestsDoNotEscapeADenial(@TempDir Path directory) throws Exception {
         compareServer(
                 directory,
@@ -529,6 +542,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void noSpellingOfARequestEscapesTheDenialsOfRandomLocations(@TempDir Path directory) throws Exception {
         for (int seed = 0; seed < Integer.getInteger("millrace.test.seeds", 4); seed++) {
             RandomServers random = new RandomServers(seed);
@@ -544,6 +558,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void aStreamServerKeepsItsAddressRules(@TempDir Path directory) throws Exception {
         Path program = Path.of(System.getProperty("millrace.test.nginx", "/usr/sbin/nginx"));
         String source = "load_module " + program.resolveSibling("../lib/nginx/modules/ngx_stream_module.so") + ";\n"
@@ -555,6 +570,7 @@ class NginxComparisonIT {
     }
 
     @Test
+    @Tag("import")
     void randomLocationsBehaveTheSame(@TempDir Path directory) throws Exception {
         for (int seed = 0; seed < Integer.getInteger("millrace.test.seeds", 1); seed++) {
             RandomServers random = new RandomServers(seed);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,6 +222,7 @@ class NginxImportTest {
     }
 
     @Test
+    @Tag("import")
     void aFileWhoseRoutesExplodeIsAnError() {
         String conditions = IntStream.range(0, 30)
                 .mapToObj(i -> "if ($http_h" + i + " = 1) { rewrite ^ /" + i + "; }\n")

@@ -149,7 +149,7 @@ final class LargeFilesIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("lab")
+    @Tag("traffic")
     void aLongDownloadIsCutByAWriteAndSurvivesARename(Change change) throws IOException {
         String name = "long-" + change;
         byte[] content = write(name, 12 * MIB);
@@ -191,7 +191,7 @@ final class LargeFilesIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("traffic")
     void aHotFileIsSentFromASnapshotThatAWriteDoesNotReachAndThatIsFreed() throws IOException {
         assumeTrue(Files.isWritable(Path.of("/dev/shm")), "there is no /dev/shm");
         BooleanSupplier hasSnapshot = () -> OpenFiles.anyPathContains("/dev/shm/millrace-");
@@ -226,7 +226,7 @@ final class LargeFilesIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("traffic")
     void aClientThatReadsSlowlyOutlastsTheIdleTimeout() throws IOException {
         byte[] content = write("slow", MIB / 2);
         try (RawClient client = RawClient.connect(node.address("brief"), 8192);

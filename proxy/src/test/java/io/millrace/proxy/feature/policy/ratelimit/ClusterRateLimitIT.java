@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rate limit with {@code scope: cluster} on three real nodes. */
-@Tag("lab")
+@Tag("cluster")
 final class ClusterRateLimitIT {
     private static final int RATE = 30;
     private static final int TICKS_PER_SECOND = 100;

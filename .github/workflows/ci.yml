@@ -1,0 +1,56 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    # The lab uses Debian's packages, network namespaces, io_uring and ::1, and needs an init that reaps orphans.
+    container:
+      image: debian:12
+      options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0 --ulimit nofile=65536 --shm-size 1g
+    env:
+      LANG: C.UTF-8
+    steps:
+      # Without git, the checkout is an archive that lacks the earlier releases.
+      - name: Install git and the default JDK
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates git openjdk-17-jdk-headless
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
+      - name: Install a second JDK
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Run the gate
+        run: |
+          ln -s "$JAVA_HOME" /opt/second-jdk
+          export JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
+          PATH="$JAVA_HOME/bin:$PATH" .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: "*/target/surefire-reports"
