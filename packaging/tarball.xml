@@ -24,6 +24,12 @@
       <destName>millrace</destName>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/../packaging/deb/copyright</source>
+      <outputDirectory/>
+      <destName>THIRD-PARTY-LICENSES</destName>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>
