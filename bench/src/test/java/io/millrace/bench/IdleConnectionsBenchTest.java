@@ -3,6 +3,7 @@ package io.millrace.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,14 +22,22 @@ class IdleConnectionsBenchTest {
 
             assertThat(bench.ended()).isZero();
             assertThat(bytes).isBetween(256L, 2 * 1024L - 1);
-            assertThat(bench.corePercent(Duration.ofMillis(100))).isNotNegative();
+            // Load on the machine can only lower this share.
+            assertThat(bench.corePercent(Duration.ofMillis(500)))
+                    .as("percent of a core at rest")
+                    .isLessThan(10);
         }
     }
 
     @Test
-    void deadlinesMoveUntilTheyAreToldToStop() {
+    void deadlinesMoveUntilTheyAreToldToStop() throws InterruptedException {
         try (IdleConnectionsBench bench = new IdleConnectionsBench()) {
-            assertThat(bench.moveDeadlines(100, 1_000).cancel(false)).isTrue();
+            Future<?> moving = bench.moveDeadlines(100, 1_000);
+
+            assertThat(bench.corePercent(Duration.ofSeconds(1))).isPositive();
+            assertThat(moving.cancel(false))
+                    .as("still running, so no turn has thrown")
+                    .isTrue();
         }
     }
 }

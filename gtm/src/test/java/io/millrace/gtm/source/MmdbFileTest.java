@@ -105,7 +105,7 @@ final class MmdbFileTest {
                 refused++;
             }
         }
-        assertThat(refused).isGreaterThan(20);
+        assertThat(refused).isStrictlyBetween(20, 200);
     }
 
     @Test

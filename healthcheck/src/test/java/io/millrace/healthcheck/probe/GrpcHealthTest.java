@@ -88,6 +88,7 @@ class GrpcHealthTest {
     void randomBytesAreReadAsTheLibraryReadsThemOrRefused() {
         long seed = 4_711;
         Random chance = new Random(seed);
+        int accepted = 0;
         for (int i = 0; i < 20_000; i++) {
             byte[] message = new byte[chance.nextInt(8)];
             chance.nextBytes(message);
@@ -95,11 +96,15 @@ class GrpcHealthTest {
                 message[0] = 8;
             }
             int read = status(HexFormat.of().formatHex(message));
+            if (read > 0) {
+                accepted++;
+            }
             if (read != GrpcHealth.MALFORMED && read != byTheLibrary(message)) {
                 throw new AssertionError(
                         "seed " + seed + ", message " + HexFormat.of().formatHex(message));
             }
         }
+        assertThat(accepted).as("messages with a status").isGreaterThan(500);
     }
 
     private static int byTheLibrary(byte[] message) {

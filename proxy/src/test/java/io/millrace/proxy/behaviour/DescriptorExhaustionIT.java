@@ -7,6 +7,7 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.ChildNode;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A node without a free file descriptor (320 in all): it waits, it does not spin, nothing dies, and it goes on. */
 @ExtendWith(CleanState.class)
-@Tag("lab")
+@Tag("traffic")
 class DescriptorExhaustionIT {
     /** The JVM keeps every jar of the test class path open, which takes more than half of these. */
     private static final int DESCRIPTORS = 320;
@@ -128,7 +129,7 @@ class DescriptorExhaustionIT {
     private static void requireIdle(ChildNode node) {
         Await.until(LONG, () -> "the node at rest", () -> {
             Duration before = cpuTime(node);
-            Await.holdsWithin(IDLE_WINDOW, () -> false);
+            Pace.pause(IDLE_WINDOW);
             return cpuTime(node).minus(before).compareTo(IDLE_WINDOW.dividedBy(8)) < 0;
         });
     }

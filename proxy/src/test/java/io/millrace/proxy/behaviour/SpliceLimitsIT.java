@@ -9,6 +9,7 @@ import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.Payload;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Timeout(60)
 @ExtendWith(CleanState.class)
-@Tag("lab")
+@Tag("traffic")
 class SpliceLimitsIT {
 
     private static final int BURST_BYTES = 1024 * 1024;
@@ -68,7 +69,7 @@ class SpliceLimitsIT {
 
     /** The beat of a slow peer: part of the input, not a wait for the proxy. */
     private static void pace() {
-        Await.holdsWithin(Duration.ofMillis(BEAT_MILLIS), () -> false);
+        Pace.pause(Duration.ofMillis(BEAT_MILLIS));
     }
 
     private static long sendBurstAndPieces(OutputStream out, int pieces) throws IOException {

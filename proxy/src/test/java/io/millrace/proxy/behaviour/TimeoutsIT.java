@@ -9,6 +9,7 @@ import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.LoopTurns;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -66,7 +67,7 @@ class TimeoutsIT {
 
     /** The beat of a slow peer: part of the input, not a wait for the proxy. */
     private static void pace(int millis) {
-        Await.holdsWithin(Duration.ofMillis(millis), () -> false);
+        Pace.pause(Duration.ofMillis(millis));
     }
 
     @Test

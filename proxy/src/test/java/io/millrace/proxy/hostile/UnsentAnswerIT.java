@@ -1,6 +1,7 @@
 package io.millrace.proxy.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -8,6 +9,7 @@ import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Ending;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -15,7 +17,10 @@ import io.millrace.proxy.testing.TestNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +34,6 @@ class UnsentAnswerIT {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final int BODY_BYTES = 8 * 1024 * 1024;
     private static final String BODY = "x".repeat(BODY_BYTES);
-    private static final Duration SLOWNESS = Duration.ofMillis(300);
 
     @AutoClose
     private final Background background = new Background();
@@ -40,7 +44,7 @@ class UnsentAnswerIT {
                 TestNode node = TestNode.start(1, Setup.http(backend.address()));
                 RawClient client = RawClient.connect(node.web(), 4096)) {
             client.send(GET).halfClose();
-            awaitFullBuffers(backend);
+            awaitFullBuffers(node, client::unreadBytes);
             assertThat(client.response().body()).hasSize(BODY_BYTES);
             assertThat(client.ending()).isEqualTo(Ending.FIN);
         }
@@ -56,7 +60,7 @@ class UnsentAnswerIT {
                 TestNode node = TestNode.start(1, Setup.tcp(backend.address()));
                 RawClient client = RawClient.connect(node.address("db"), 4096)) {
             client.halfClose();
-            awaitFullBuffers(backend);
+            awaitFullBuffers(node, client::unreadBytes);
             ByteArrayOutputStream received = new ByteArrayOutputStream();
             assertThat(client.drainTo(received)).isEqualTo(Ending.FIN);
             assertThat(received.size()).isEqualTo(BODY_BYTES);
@@ -65,16 +69,20 @@ class UnsentAnswerIT {
 
     @Test
     void aBackendThatHasHalfClosedAndReadsSlowlyGetsEverything() throws Exception {
+        CountDownLatch full = new CountDownLatch(1);
         BackendScript readLate = connection -> {
             connection.halfClose();
-            Await.holdsWithin(SLOWNESS, () -> false);
+            Await.passed(full);
             connection.ending();
         };
         try (RecordingBackend backend = RecordingBackend.start(readLate);
                 TestNode node = TestNode.start(1, Setup.tcp(backend.address()));
                 RawClient client = RawClient.connect(node.address("db"))) {
             assertThat(client.reader().stream().read()).isEqualTo(-1);
-            client.send(BODY).halfClose();
+            Future<RawClient> upload = background.start(() -> client.send(BODY).halfClose());
+            awaitFullBuffers(node, backend.connection(0).socket().getInputStream()::available);
+            full.countDown();
+            Background.result(upload);
             Await.until("everything at the backend", () -> backend.receivedBytes() == BODY_BYTES);
             Await.until("FIN at the backend", () -> backend.connection(0).seenEndingOrNull() == Ending.FIN);
         }
@@ -86,7 +94,7 @@ class UnsentAnswerIT {
                 TestNode node = TestNode.start(1, Setup.http(backend.address()));
                 RawClient client = RawClient.connect(node.web(), 4096)) {
             client.send(GET);
-            awaitFullBuffers(backend);
+            awaitFullBuffers(node, client::unreadBytes);
             CompletableFuture<Integer> cut =
                     CompletableFuture.supplyAsync(() -> node.node().stop(Duration.ofSeconds(20)));
             assertThat(client.response().body()).hasSize(BODY_BYTES);
@@ -121,13 +129,14 @@ class UnsentAnswerIT {
     private static void requestSlowly(TestNode node, int bytes) throws IOException {
         try (RawClient client = RawClient.connect(node.web(), 4096)) {
             client.send("GET /" + bytes + " HTTP/1.1\r\nHost: a\r\n\r\n").halfClose();
-            Await.holdsWithin(Duration.ofMillis(30), () -> false);
+            Pace.pause(Duration.ofMillis(30));
             assertThat(client.response().body()).hasSize(bytes);
         }
     }
 
-    private static void awaitFullBuffers(RecordingBackend backend) {
-        backend.connection(0);
-        Await.holdsWithin(SLOWNESS, () -> false);
+    /** The body has begun to arrive and the node has come to rest, so it can send no more. */
+    private static void awaitFullBuffers(TestNode node, Callable<Integer> unreadBytes) {
+        Await.until("the first bytes at the reader", () -> assertDoesNotThrow(unreadBytes::call) > 0);
+        node.requireIdle();
     }
 }

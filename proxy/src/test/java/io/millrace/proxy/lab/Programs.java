@@ -79,12 +79,12 @@ final class Programs {
         return find("gtlsclient", "ngtcp2-client");
     }
 
-    /** The Python that has aioquic. Skips the test if .ci/common has not installed it. */
+    /** The Python that has aioquic. Skips the test if .ci/release has not installed it. */
     static String aioquicPython() {
         Path python = CI_CACHE.resolve("aioquic/bin/python");
         Assumptions.assumeTrue(
                 Files.isExecutable(python),
-                python + " is missing (expected: conda-forge's aioquic, which .ci/run installs with micromamba)");
+                python + " is missing (expected: conda-forge's aioquic, which .ci/release installs with micromamba)");
         return python.toString();
     }
 
@@ -120,7 +120,7 @@ final class Programs {
                 ? installed.toString()
                 : search(name)
                         .orElseGet(() -> Assumptions.abort(name + " is not on the PATH (expected: conda-forge's "
-                                + condaPackage + ", which .ci/run installs with micromamba)"));
+                                + condaPackage + ", which .ci/release installs with micromamba)"));
     }
 
     private static String find(String name, String debianPackage) {

@@ -1,9 +1,9 @@
 package io.millrace.proxy.config.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.jna.Function;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ConfigReaderTest;
 import java.io.IOException;
@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ConfigFileTest {
+    private static final int NOBODY = 65534;
+
     @TempDir
     private Path folder;
 
@@ -42,8 +44,7 @@ final class ConfigFileTest {
     void refusesAFileItMayNotRead() throws IOException {
         Path secret = Files.writeString(folder.resolve("secret.yaml"), "listeners: []");
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("---------"));
-        assumeFalse(Files.isReadable(secret), "root reads everything");
-        assertThat(problems(secret))
+        assertThat(Files.isReadable(secret) ? problemsAsNobody(secret) : problems(secret))
                 .containsExactly(secret + ": may not be read by this user (expected: read permission)");
     }
 
@@ -92,6 +93,19 @@ final class ConfigFileTest {
     void refusesBinaryThatHappensToBeUtf8() throws IOException {
         Path binary = Files.write(folder.resolve("binary.yaml"), new byte[] {'a', ':', '\n', ' ', 'b', 0, 1});
         assertThat(problems(binary)).containsExactly(binary + ":2:3: control character U+0000 (expected: text)");
+    }
+
+    /** Root reads every file, so this thread accesses files as another user for one call. */
+    private List<String> problemsAsNobody(Path file) {
+        // Loads the classes first, which that user may be unable to read.
+        problems(folder.resolve("missing.yaml"));
+        Function setfsuid = Function.getFunction("c", "setfsuid");
+        int previous = setfsuid.invokeInt(new Object[] {NOBODY});
+        try {
+            return problems(file);
+        } finally {
+            setfsuid.invokeInt(new Object[] {previous});
+        }
     }
 
     private static List<String> problems(Path file) {

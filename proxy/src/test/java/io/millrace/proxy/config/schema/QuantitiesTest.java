@@ -55,15 +55,18 @@ final class QuantitiesTest {
         String alphabet = "0019._ -+smhMkiB%";
         List<ScalarType<?>> types =
                 List.of(Scalars.duration("0s", "1d"), Scalars.size("0", "1GiB"), Scalars.whole(0, 99));
+        int accepted = 0;
         for (int run = 0; run < 10_000; run++) {
             StringBuilder text = new StringBuilder();
             random.ints(random.nextInt(7), 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
             try {
                 assertThat(types.get(run % types.size()).parse().value(text.toString()))
                         .isNotNull();
+                accepted++;
             } catch (Refused refused) {
                 assertThat(refused.message(text.toString())).contains("\"" + text + "\"");
             }
         }
+        assertThat(accepted).isBetween(100, 9_000);
     }
 }

@@ -140,16 +140,19 @@ final class VariablesTest {
         String[] pieces = {"${", "}", "$", "{", ":-", "-", ":?", "PORT", "UNSET", "${PORT}", "${UNSET:-", "x"};
         Variables variables = new Variables(Map.of("PORT", "80"));
         Random random = new Random(1);
+        int accepted = 0;
         for (int run = 0; run < 5000; run++) {
             StringBuilder text = new StringBuilder();
             random.ints(random.nextInt(12), 0, pieces.length).forEach(i -> text.append(pieces[i]));
             try {
                 String expanded = variables.expand(text.toString(), Variables.Scope.ANYWHERE);
                 assertThat(expanded.equals(text.toString())).as("%s", text).isEqualTo(text.indexOf("${") < 0);
+                accepted += text.indexOf("${") < 0 ? 0 : 1;
             } catch (Refused refused) {
                 assertThat(text).contains("${");
             }
         }
+        assertThat(accepted).as("texts with a variable").isGreaterThan(100);
     }
 
     private static Probe probe(String check) {

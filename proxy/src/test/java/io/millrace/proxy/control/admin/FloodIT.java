@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -60,7 +61,7 @@ class FloodIT {
                 boolean anew = client % 2 == 0;
                 flood.add(clients.start(() -> flood(anew, over)));
             }
-            Await.holdsWithin(FLOOD, () -> false);
+            Pace.pause(FLOOD);
             long workNanos = cpuNanos("millrace-admin-work");
             long allNanos = cpuNanos("millrace-admin");
             long lastedNanos = System.nanoTime() - beganNanos;

@@ -149,6 +149,7 @@ class ConnectionCodecTest {
     void aDamagedMessageIsReadOrRefusedWithAnIoException() throws IOException {
         byte[] body = encode(batch(new Random(2)));
         Random random = new Random(34);
+        int accepted = 0;
         for (int at = 0; at < body.length; at++) {
             byte[] cut = Arrays.copyOf(body, at);
             assertThatThrownBy(() -> decode(cut)).as("cut at %d", at).isInstanceOf(IOException.class);
@@ -156,9 +157,11 @@ class ConnectionCodecTest {
             damaged[at] = (byte) random.nextInt();
             try {
                 assertThat(decode(damaged)).as("damage at %d", at).hasSize(2);
+                accepted++;
             } catch (IOException refused) {
                 assertThat(refused).hasMessageStartingWith("cannot read the connections");
             }
         }
+        assertThat(accepted).isStrictlyBetween(0, body.length);
     }
 }

@@ -41,6 +41,7 @@ class NginxParserTest {
 
     @Test
     void randomTextIsParsedOrRefusedWithItsLine() {
+        int accepted = 0;
         for (int seed = 0; seed < 1000; seed++) {
             Random random = new Random(seed);
             String text =
@@ -49,10 +50,12 @@ class NginxParserTest {
                 assertThat(parse(text, Map.of()))
                         .as("seed %d", seed)
                         .allMatch(each -> each.name().matches("\\w+"));
+                accepted++;
             } catch (ImportException refused) {
                 assertThat(refused).as("seed %d", seed).hasMessageMatching("nginx.conf:[0-9]+: .*");
             }
         }
+        assertThat(accepted).isBetween(10, 990);
     }
 
     @ParameterizedTest
