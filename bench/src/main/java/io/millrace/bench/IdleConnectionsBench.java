@@ -12,6 +12,7 @@ import io.millrace.proxy.traffic.http.ForwardedPolicy;
 import io.millrace.proxy.traffic.http.Http1Downstream;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpUpstreams;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.route.RouteTable;
@@ -71,7 +72,7 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final Workers workers = new Workers(1, Transport.choose().transport(), SEED, 0);
     private final Worker worker = workers.all().get(0);
-    private final HttpWorker http = new HttpWorker(worker);
+    private final HttpWorker http = new HttpWorker(worker, HttpUpstreams::new);
     private final HttpCounters counters = new HttpCounters();
     private final ByteBuf request = Unpooled.directBuffer().writeBytes(Messages.smallRequest());
     private final List<DownstreamConnection> connections = new ArrayList<>();

@@ -18,6 +18,7 @@ import io.millrace.proxy.net.transfer.InheritedSockets;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.traffic.http.HttpUpstreams;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.listener.Admission;
@@ -105,7 +106,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         this.flows = new FlowTransfer(workers, this::sockets, inheritance);
         this.quic = new NodeQuic(workers, inheritance);
         this.workers = workers;
-        this.httpWorkers = workers.all().stream().map(HttpWorker::new).toList();
+        this.httpWorkers = workers.all().stream()
+                .map(worker -> new HttpWorker(worker, HttpUpstreams::new))
+                .toList();
         this.admission = admission;
         this.settings = settings;
     }

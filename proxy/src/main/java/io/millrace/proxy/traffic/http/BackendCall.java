@@ -14,6 +14,7 @@ import io.millrace.proxy.traffic.policy.Mirror;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import io.netty.buffer.ByteBuf;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -187,9 +188,8 @@ final class BackendCall {
         return exchange.toHead();
     }
 
-    /** What the request is known by wherever it goes. */
-    Marks marks() {
-        return recorder.marks();
+    RequestHead head() {
+        return request.head();
     }
 
     boolean upgradeRequested() {
@@ -216,7 +216,7 @@ final class BackendCall {
     }
 
     /** Ties {@code connection} to this exchange's client connection. */
-    PrivateUpstream own(PrivateUpstream.Connection connection) {
+    PrivateUpstream own(UpstreamConnection connection) {
         return new PrivateUpstream(downstream.privateUpstreams(), connection, !keepsForClient());
     }
 
@@ -254,16 +254,15 @@ final class BackendCall {
         recorder.course().retried();
     }
 
-    /** Whether the head may go over {@code connection}, which others share. */
-    boolean headFits(Http2Upstream connection) {
-        return http.http2Requests()
-                .fits(
-                        request.head(),
-                        exchange.settings().forwarded(),
-                        request.trusted(),
-                        request.client(),
-                        connection,
-                        marks());
+    int maxHeadBytes(Endpoint endpoint) {
+        return RequestHeadWriter.bound(head(), client(), endpoint.hostText());
+    }
+
+    /** Writes the head for {@code endpoint} as HTTP/1.1, in at most {@link #maxHeadBytes}. */
+    void writeHead(ByteBuf out, Endpoint endpoint) {
+        ForwardedPolicy policy = exchange.settings().forwarded();
+        RequestHeadWriter.write(
+                out, head(), policy, request.trusted(), client(), endpoint.hostText(), recorder.marks());
     }
 
     /** The search has found a way: the request's head goes out over it, not flushed yet. */
@@ -273,7 +272,7 @@ final class BackendCall {
         state = State.SENT;
         passage.requests(EndpointErrors.pathHash(request.head()));
         recorder.sending(taken.endpoint(), passage.sentNanos());
-        taken.begin(this, request.head(), exchange.settings().forwarded(), request.trusted(), request.client());
+        taken.begin(this);
         if (sender.sentBody.begun()) {
             sender.sentBody.repeat(taken, worker.allocator());
         }
@@ -372,7 +371,7 @@ final class BackendCall {
         return switch (state) {
             case IDLE -> exchange.respondsLocally() || (request.hasHead() && speaksGrpc());
             case SEARCHING -> speaksGrpc();
-            case SENT -> speaksGrpc() && upstream instanceof Http2UpstreamStream;
+            case SENT -> speaksGrpc() && upstream != null && upstream.multiplexed();
             case ANSWERING -> true;
         };
     }

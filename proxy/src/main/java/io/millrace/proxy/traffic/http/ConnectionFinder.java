@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Waiter, Http2Upstream.Greeted {
+final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Waiter, UpstreamConnection.Greeted {
 
-    private final HttpWorker http;
+    private final UpstreamConnection.Factory upstreams;
     private final Worker worker;
     private final BackendCall call;
     private final Search search;
@@ -40,12 +40,12 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     private @Nullable SharedUpstreams awaited;
 
     /** An HTTP/2 connection for this request alone, while it waits for the endpoint's SETTINGS. */
-    private @Nullable Http2Upstream greeting;
+    private @Nullable UpstreamConnection greeting;
 
     private boolean idleAllowed;
 
     ConnectionFinder(HttpWorker http, BackendCall call, Search search) {
-        this.http = http;
+        this.upstreams = http.upstreams;
         this.worker = http.worker();
         this.call = call;
         this.search = search;
@@ -156,7 +156,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
                 ? endpoint.idle(worker).popOrNull()
                 : null;
         if (idle != null) {
-            call.onFound((Http1Upstream) idle);
+            call.onFound(((UpstreamConnection) idle).newStream());
         } else {
             connect(endpoint, nowNanos, anyVersion);
         }
@@ -165,11 +165,9 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     /** Takes an idle transparent connection that an earlier request of this client connection has left. */
     private boolean trySameClient(Endpoint endpoint, boolean anyVersion) {
         boolean http1 = !(negotiatesVersion() && call.speaksGrpc());
-        PrivateUpstream.Connection idle = call.privateUpstreams().takeFor(endpoint, http1, anyVersion);
-        if (idle instanceof Http2Upstream connection) {
-            sendOver(connection);
-        } else if (idle instanceof Http1Upstream connection) {
-            call.onFound(connection);
+        UpstreamConnection idle = call.privateUpstreams().takeFor(endpoint, http1, anyVersion);
+        if (idle != null) {
+            sendOver(idle);
         }
         return idle != null;
     }
@@ -183,7 +181,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     private void share(Endpoint endpoint, SharedUpstreams shared, long nowNanos) {
         SharedUpstream roomy = shared.waiting() == 0 ? shared.roomyOrNull() : null;
         if (roomy != null) {
-            sendOver(roomy);
+            sendOver((UpstreamConnection) roomy);
             return;
         }
         long leftNanos = search.leftNanos(nowNanos);
@@ -211,23 +209,17 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
 
     @Override
     public void openOneMore(Endpoint endpoint) {
-        new SharedOpening(http, pool(), endpoint, requireNonNull(awaited), call.arrivedNanos())
-                .start(call.bufferBytes());
+        upstreams.openShared(endpoint, pool(), requireNonNull(awaited), call.arrivedNanos(), call.bufferBytes());
     }
 
-    void sendOver(SharedUpstream shared) {
-        Http2Upstream connection = (Http2Upstream) shared;
-        if (!connection.tunnels() && call.opensWebSocket()) {
-            connection.endIfAlone();
+    void sendOver(UpstreamConnection connection) {
+        if (call.opensWebSocket() && !connection.tryTunnel()) {
             tunnelOverHttp1(connection.endpoint());
-            return;
+        } else if (connection.fits(call)) {
+            call.onFound(connection.newStream());
+        } else {
+            share(connection.endpoint(), connection.endpoint().forLongHeads(worker), worker.nowNanos());
         }
-        if (connection.carriesOthers() && !call.headFits(connection)) {
-            Endpoint endpoint = connection.endpoint();
-            share(endpoint, endpoint.forLongHeads(worker), worker.nowNanos());
-            return;
-        }
-        call.onFound(connection.newStream());
     }
 
     /** An endpoint that speaks both versions may accept a WebSocket over HTTP/1.1. */
@@ -243,7 +235,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     public void onRoom(SharedUpstream connection) {
         awaited = null;
         call.passage.sent(worker.nowNanos());
-        sendOver(connection);
+        sendOver((UpstreamConnection) connection);
         call.sendRest();
     }
 
@@ -289,36 +281,30 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         }
         socket.keepAlive(pool().config().connections().keepalive());
         call.passage.sent(worker.nowNanos());
-        if (Http2Upstream.spokenOver(socket, pool())) {
-            if (pool().mayShare()) {
-                endpoint.shared(worker).sharesAgain();
-            }
-            goOverLone(socket, endpoint);
-        } else if (pool().upstreamProtocol() == UpstreamProtocol.H2) {
+        boolean http2 = upstreams.speaksHttp2(socket, pool());
+        if (!http2 && pool().upstreamProtocol() == UpstreamProtocol.H2) {
             socket.close();
             endpoint.unreachable(ConnectFailure.NOT_HTTP2.phrase(), worker.nowNanos());
             onConnectFailed(endpoint, ConnectFailure.NOT_HTTP2);
             return;
+        }
+        if (http2 && pool().mayShare()) {
+            endpoint.shared(worker).sharesAgain();
+        }
+        if (http2 && call.opensWebSocket()) {
+            // Only the endpoint's SETTINGS show whether it takes a WebSocket.
+            greeting = upstreams.open(socket, endpoint, pool(), this);
+            long leftNanos = search.leftNanos(worker.nowNanos());
+            call.arm(Math.min(leftNanos, pool().timeouts().connect().toNanos()));
         } else {
-            call.onFound(Http1Upstream.over(socket, endpoint, http));
+            sendOver(upstreams.open(socket, endpoint, pool(), null));
         }
         call.sendRest();
     }
 
-    /** At once, unless the endpoint's SETTINGS have to say first whether it takes a WebSocket. */
-    private void goOverLone(TcpSocket socket, Endpoint endpoint) {
-        if (!call.opensWebSocket()) {
-            sendOver(Http2Upstream.over(socket, endpoint, http, pool(), 1, null));
-            return;
-        }
-        greeting = Http2Upstream.over(socket, endpoint, http, pool(), 1, this);
-        call.arm(Math.min(
-                search.leftNanos(worker.nowNanos()), pool().timeouts().connect().toNanos()));
-    }
-
     @Override
     public void onGreeted() {
-        Http2Upstream greeted = requireNonNull(greeting);
+        UpstreamConnection greeted = requireNonNull(greeting);
         if (!greeted.roomy()) {
             failGreeting(ConnectFailure.NOT_HTTP2);
             return;

@@ -86,4 +86,17 @@ public enum Failure {
     public String phrase() {
         return phrase;
     }
+
+    static int grpcStatus(int status) {
+        return switch (status) {
+            case 400, 413, 414, 431 -> 13;
+            case 401 -> 16;
+            case 403 -> 7;
+            case 404 -> 12;
+            case 408 -> 4;
+            case 429, 502, 503, 504 -> 14;
+            case 501 -> 12;
+            default -> 2;
+        };
+    }
 }

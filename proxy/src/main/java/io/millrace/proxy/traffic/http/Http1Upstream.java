@@ -11,7 +11,6 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.Progress;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * head, or a head that waits for the request's body together with up to {@value #READ_AHEAD_BYTES} bytes and one read.
  */
 final class Http1Upstream extends LoneUpstream
-        implements UpstreamStream, SocketHandler, PrivateUpstream.Connection, LinkLease.User {
+        implements UpstreamStream, SocketHandler, UpstreamConnection, LinkLease.User {
 
     private static final Logger LOG = LoggerFactory.getLogger(Http1Upstream.class);
     /** The heap of a connection without its socket. */
@@ -130,8 +129,8 @@ final class Http1Upstream extends LoneUpstream
     }
 
     @Override
-    public void begin(
-            BackendCall carried, RequestHead requestHead, ForwardedPolicy policy, boolean trusted, Client client) {
+    public void begin(BackendCall carried) {
+        RequestHead requestHead = carried.head();
         exchange = carried;
         joinBusy(endpoint.busy(worker));
         LinkLease.countRequest(socket);
@@ -143,15 +142,18 @@ final class Http1Upstream extends LoneUpstream
         if (ownership != null) {
             ownership.onRequest(requestHead);
         }
-        byte[] address = endpoint.hostText();
-        ByteBuf room = out.room(RequestHeadWriter.bound(requestHead, client, address));
-        RequestHeadWriter.write(room, requestHead, policy, trusted, client, address, exchange.marks());
+        carried.writeHead(out.room(carried.maxHeadBytes(endpoint)), endpoint);
         request.begin(requestHead.framing());
     }
 
     @Override
-    public boolean mayRefuse() {
+    public boolean multiplexed() {
         return false;
+    }
+
+    @Override
+    public UpstreamStream newStream() {
+        return this;
     }
 
     @Override

@@ -63,20 +63,8 @@ final class Http2Answer {
      * client takes one for complete with such a status.
      */
     static void grpcEnd(ResponseStream stream, int status, String text) {
-        byte[] lines = FieldLines.ascii("grpc-status: " + grpcStatus(status) + "\r\ngrpc-message: " + text + "\r\n");
+        byte[] lines =
+                FieldLines.ascii("grpc-status: " + Failure.grpcStatus(status) + "\r\ngrpc-message: " + text + "\r\n");
         stream.sendEnd(lines, lines.length);
-    }
-
-    static int grpcStatus(int status) {
-        return switch (status) {
-            case 400, 413, 414, 431 -> 13;
-            case 401 -> 16;
-            case 403 -> 7;
-            case 404 -> 12;
-            case 408 -> 4;
-            case 429, 502, 503, 504 -> 14;
-            case 501 -> 12;
-            default -> 2;
-        };
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.h2.FieldEncoder;
 import io.millrace.proxy.traffic.h2.Http2Stream;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -11,7 +10,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Locale;
 
 /**
- * The head of a request as an endpoint gets it over HTTP/2: what {@link RequestHeadWriter} says of it, as fields.
+ * The head of a request as an endpoint gets it over HTTP/2: what {@link BackendCall#writeHead} says of it, as fields.
  *
  * <p>Threading: its worker; one serves all connections of it. Limits: keeps an array of at most {@value #RETAINED_BYTES} bytes.
  *
@@ -43,19 +42,12 @@ final class Http2RequestWriter {
     }
 
     /** Whether the head is no longer than the connection takes. */
-    boolean fits(
-            RequestHead head,
-            ForwardedPolicy policy,
-            boolean trusted,
-            Client client,
-            Http2Upstream connection,
-            Marks marks) {
-        byte[] address = connection.endpoint().hostText();
-        int fields = mostFields(head);
-        if (connection.takesHead(RequestHeadWriter.bound(head, client, address), fields)) {
+    boolean fits(BackendCall call, Http2Upstream connection) {
+        int fields = mostFields(call.head());
+        if (connection.takesHead(call.maxHeadBytes(connection.endpoint()), fields)) {
             return true;
         }
-        int length = writeText(head, policy, trusted, client, address, marks);
+        int length = writeText(call, connection);
         dropLongText();
         return connection.takesHead(length, fields);
     }
@@ -66,21 +58,14 @@ final class Http2RequestWriter {
     }
 
     /** Writes the head, with the end of the stream when no body follows. A {@code tunnel} becomes an extended CONNECT. */
-    void write(
-            Http2Stream stream,
-            RequestHead head,
-            ForwardedPolicy policy,
-            boolean trusted,
-            Client client,
-            Http2Upstream connection,
-            boolean tunnel,
-            Marks marks) {
+    void write(Http2Stream stream, BackendCall call, Http2Upstream connection, boolean tunnel) {
+        RequestHead head = call.head();
         byte[] address = connection.endpoint().hostText();
-        int length = writeText(head, policy, trusted, client, address, marks);
+        int length = writeText(call, connection);
         int fields = mostFields(head);
         connection.noteHead(length, fields);
         ByteBuf out = stream.beginFields(length + address.length + fields * FieldEncoder.FIELD_OVERHEAD_BYTES);
-        writePseudoFields(out, head, address, connection.secure(), tunnel);
+        writePseudoFields(out, head, address, connection.endpoint().secure(), tunnel);
         writeFields(out, head, length, tunnel);
         if (acceptsTrailers(head)) {
             FieldEncoder.field(
@@ -101,10 +86,9 @@ final class Http2RequestWriter {
         return head.framing() == BodyFraming.CHUNKED || head.contentLength() > 0;
     }
 
-    private int writeText(
-            RequestHead head, ForwardedPolicy policy, boolean trusted, Client client, byte[] address, Marks marks) {
-        ByteBuf written = worker.spareBuffers().take(RequestHeadWriter.bound(head, client, address));
-        RequestHeadWriter.write(written, head, policy, trusted, client, address, marks);
+    private int writeText(BackendCall call, Http2Upstream connection) {
+        ByteBuf written = worker.spareBuffers().take(call.maxHeadBytes(connection.endpoint()));
+        call.writeHead(written, connection.endpoint());
         int length = written.readableBytes();
         if (text.length < length) {
             text = new byte[Math.max(length, 2 * text.length)];

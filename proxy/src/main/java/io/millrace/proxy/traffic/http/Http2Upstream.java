@@ -3,7 +3,6 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.SharedUpstream;
-import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.egress.LinkLease;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
@@ -13,8 +12,6 @@ import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.net.tls.Alpn;
-import io.millrace.proxy.net.tls.TlsSocket;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.h2.Http2Connection;
@@ -38,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Spec: RFC 9113.
  */
 final class Http2Upstream extends SharedUpstream
-        implements MemoryHolder, Http2Owner, PrivateUpstream.Connection, LinkLease.User {
+        implements MemoryHolder, Http2Owner, UpstreamConnection, LinkLease.User {
 
     /*
      *   GREETING ──SETTINGS──> SHARED ──GOAWAY, retired, endpoint down, silent──> FINISHING ──last stream over──> closed
@@ -67,18 +64,7 @@ final class Http2Upstream extends SharedUpstream
      */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Who waits for the endpoint's SETTINGS: one of these follows, unless {@link #abandonGreeting} does. */
-    interface Greeted {
-        /** They have come. */
-        void onGreeted();
-
-        /** The connection has ended without them. */
-        void onGreetingFailed();
-
-        /** The connection is closed because its link is dead. The endpoint is not to blame. */
-        void onGreetingLinkDown();
-    }
-
+    final Http2RequestWriter requests;
     private final HttpWorker http;
     private final Worker worker;
     private final Endpoint endpoint;
@@ -110,8 +96,9 @@ final class Http2Upstream extends SharedUpstream
     private PrivateUpstream ownership;
 
     private Http2Upstream(
-            HttpWorker http, Endpoint endpoint, TcpSocket socket, Pool pool, int maxStreams, Greeted opening) {
-        this.http = http;
+            HttpUpstreams upstreams, Endpoint endpoint, TcpSocket socket, Pool pool, int maxStreams, Greeted opening) {
+        this.requests = upstreams.http2Requests;
+        this.http = upstreams.http;
         this.worker = http.worker();
         this.endpoint = endpoint;
         this.socket = socket;
@@ -128,11 +115,6 @@ final class Http2Upstream extends SharedUpstream
         worker.memory().add(this);
     }
 
-    /** Whether a new connection to an endpoint of {@code pool} speaks HTTP/2. */
-    static boolean spokenOver(TcpSocket socket, Pool pool) {
-        return socket instanceof TlsSocket ? Alpn.choseHttp2(socket) : pool.upstreamProtocol() == UpstreamProtocol.H2;
-    }
-
     /**
      * A connection over a connected socket, which begins to speak. Ownership: takes the socket.
      *
@@ -140,8 +122,13 @@ final class Http2Upstream extends SharedUpstream
      * @param openingOrNull who waits for the endpoint's SETTINGS; null for a connection of one exchange that does not wait
      */
     static Http2Upstream over(
-            TcpSocket socket, Endpoint endpoint, HttpWorker http, Pool pool, int maxStreams, Greeted openingOrNull) {
-        Http2Upstream upstream = new Http2Upstream(http, endpoint, socket, pool, maxStreams, openingOrNull);
+            TcpSocket socket,
+            Endpoint endpoint,
+            HttpUpstreams upstreams,
+            Pool pool,
+            int maxStreams,
+            Greeted openingOrNull) {
+        Http2Upstream upstream = new Http2Upstream(upstreams, endpoint, socket, pool, maxStreams, openingOrNull);
         LinkLease.watch(socket, upstream);
         upstream.connection.begin();
         upstream.connection.flush();
@@ -169,8 +156,9 @@ final class Http2Upstream extends SharedUpstream
         }
     }
 
-    boolean secure() {
-        return endpoint.secure();
+    @Override
+    public boolean multiplexed() {
+        return true;
     }
 
     /** Whether the endpoint takes a WebSocket. */
@@ -178,9 +166,9 @@ final class Http2Upstream extends SharedUpstream
         return connection.settings().peerTunnels();
     }
 
-    /** Whether other exchanges could lose their requests with it. */
-    boolean carriesOthers() {
-        return shared() && maxStreams > 1;
+    @Override
+    public boolean fits(BackendCall call) {
+        return !shared() || maxStreams <= 1 || requests.fits(call, this);
     }
 
     /**
@@ -224,7 +212,7 @@ final class Http2Upstream extends SharedUpstream
     // ---- streams
 
     @Override
-    protected boolean roomy() {
+    public boolean roomy() {
         return opening == null
                 && !connection.finishing()
                 && connection.streamCount()
@@ -247,7 +235,8 @@ final class Http2Upstream extends SharedUpstream
     }
 
     /** A stream for one exchange. Errors: {@link IllegalStateException} where there is no room. */
-    Http2UpstreamStream newStream() {
+    @Override
+    public UpstreamStream newStream() {
         Http2UpstreamStream stream = spare.pollLast();
         if (stream == null) {
             stream = new Http2UpstreamStream(http, this);
@@ -341,11 +330,12 @@ final class Http2Upstream extends SharedUpstream
 
     // ---- ends
 
-    /** The exchange that it was made for does without it. No effect on one that is shared. */
-    void endIfAlone() {
-        if (!shared()) {
+    @Override
+    public boolean tryTunnel() {
+        if (!tunnels() && !shared()) {
             worker.execute(this::closeIfUnused);
         }
+        return tunnels();
     }
 
     /** Not from within the events of the connection, which may still have something to write. */
@@ -400,7 +390,8 @@ final class Http2Upstream extends SharedUpstream
     }
 
     /** Nobody waits for the endpoint's SETTINGS any more. */
-    void abandonGreeting() {
+    @Override
+    public void abandonGreeting() {
         opening = null;
         socket.close();
     }

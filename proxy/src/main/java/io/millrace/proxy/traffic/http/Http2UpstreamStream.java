@@ -4,7 +4,6 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.FieldReceiver;
 import io.millrace.proxy.traffic.h2.Http2Stream;
@@ -82,7 +81,8 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     // ---- the request
 
     @Override
-    public void begin(BackendCall carried, RequestHead head, ForwardedPolicy policy, boolean trusted, Client client) {
+    public void begin(BackendCall carried) {
+        RequestHead head = carried.head();
         exchange = carried;
         toHead = carried.toHead();
         headComplete = false;
@@ -96,8 +96,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         begunNanos = http.worker().coarseNanos();
         connection.onRequest(carried, head);
         websocketAccept = connection.tunnels() ? WebSocketHandshake.acceptOrNull(head) : null;
-        http.http2Requests()
-                .write(this, head, policy, trusted, client, connection, websocketAccept != null, exchange.marks());
+        connection.requests.write(this, carried, connection, websocketAccept != null);
     }
 
     @Override
@@ -128,7 +127,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     }
 
     @Override
-    public boolean mayRefuse() {
+    public boolean multiplexed() {
         return true;
     }
 

@@ -23,6 +23,7 @@ import io.millrace.proxy.traffic.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /**
  * What the HTTP connections of one worker share: heads to read into, room to turn fields of HTTP/2 into text and back, and the log
@@ -42,6 +43,7 @@ public final class HttpWorker implements MemoryHolder {
     static final long SPLICED_BYTES = 32 * 1024;
 
     private static final int SPARE_HEADS = 256;
+    static final int DISCARD_SLOTS = 256;
 
     /** Bounds for what backends send; not configurable, since backends are the operator's own. */
     private static final HeadRules RESPONSE_RULES = new HeadRules(64 * 1024, 1, 256, UnderscoreNames.ALLOW);
@@ -52,20 +54,20 @@ public final class HttpWorker implements MemoryHolder {
     private final ArrayDeque<ResponseHead> responseHeads = new ArrayDeque<>();
     private final ArrayDeque<AccessRecord> records = new ArrayDeque<>();
     private final LogBudget badMessageLog = new LogBudget();
-    private final Allowance discardSlots = new Allowance(UploadDiscard.SLOTS_PER_WORKER);
+    private final Allowance discardSlots = new Allowance(DISCARD_SLOTS);
     private final Course refused = new Course();
     private final RequestText requestText = new RequestText();
     private final TrailerText requestTrailers = new TrailerText(TrailerRule.OF_REQUEST);
     private final TrailerText answerTrailers = new TrailerText(TrailerRule.OF_ANSWER);
     private final ResponseText responseText = new ResponseText();
     private final Response response = new Response();
-    private final Http2RequestWriter http2Requests;
     private final RequestSample sample;
+    final UpstreamConnection.Factory upstreams;
 
-    public HttpWorker(Worker worker) {
+    public HttpWorker(Worker worker, Function<HttpWorker, UpstreamConnection.Factory> protocols) {
         this.worker = worker;
-        this.http2Requests = new Http2RequestWriter(worker);
         this.sample = new RequestSample(new SplittableRandom(Seeds.next()));
+        this.upstreams = protocols.apply(this);
         worker.execute(() -> worker.memory().add(this));
     }
 
@@ -118,10 +120,6 @@ public final class HttpWorker implements MemoryHolder {
     /** What response filters see. Ownership: as of {@link #requestText}. */
     Response response() {
         return response;
-    }
-
-    Http2RequestWriter http2Requests() {
-        return http2Requests;
     }
 
     /** Ownership: the caller's, until {@link #giveBack(RequestHead)}. */

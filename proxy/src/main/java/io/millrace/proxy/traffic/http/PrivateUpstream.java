@@ -16,14 +16,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class PrivateUpstream implements ReservedUpstreams.Reserved {
 
-    /** A backend connection of either HTTP version that carries one exchange at a time. */
-    interface Connection {
-        Endpoint endpoint();
-
-        /** Closes the connection and calls {@link PrivateUpstream#leaveIdle}. */
-        void closeIdle();
-    }
-
     enum Login {
         /** The client has not sent credentials, or must send them again. */
         NONE,
@@ -33,18 +25,18 @@ final class PrivateUpstream implements ReservedUpstreams.Reserved {
     }
 
     private final PrivateUpstreams owner;
-    private final Connection connection;
+    private final UpstreamConnection connection;
     private Login login = Login.NONE;
     private boolean credentialsSent;
     private boolean pinned;
 
-    PrivateUpstream(PrivateUpstreams owner, Connection connection, boolean pinned) {
+    PrivateUpstream(PrivateUpstreams owner, UpstreamConnection connection, boolean pinned) {
         this.pinned = pinned;
         this.owner = owner;
         this.connection = connection;
     }
 
-    Connection connection() {
+    UpstreamConnection connection() {
         return connection;
     }
 

@@ -61,14 +61,18 @@ final class PrivateUpstreams {
     }
 
     /** Takes the newest connection to {@code endpoint} that is not pinned and has an allowed version; null for none. */
-    PrivateUpstream.@Nullable Connection takeFor(Endpoint endpoint, boolean http1, boolean http2) {
+    @Nullable
+    UpstreamConnection takeFor(Endpoint endpoint, boolean http1, boolean http2) {
         if (idle == null) {
             return null;
         }
         for (int i = idle.size() - 1; i >= 0; i--) {
             PrivateUpstream each = idle.get(i);
-            boolean fits = each.connection() instanceof Http2Upstream connection ? http2 && connection.roomy() : http1;
-            if (fits && !each.pinned() && each.endpoint().equals(endpoint)) {
+            boolean fits = each.connection().multiplexed() ? http2 : http1;
+            if (fits
+                    && each.connection().roomy()
+                    && !each.pinned()
+                    && each.endpoint().equals(endpoint)) {
                 remove(each);
                 return each.connection();
             }
@@ -139,8 +143,8 @@ final class PrivateUpstreams {
     void measure(Footprint footprint) {
         if (idle != null) {
             for (PrivateUpstream each : idle) {
-                if (each.connection() instanceof Http1Upstream connection) {
-                    connection.measure(footprint);
+                if (!each.connection().multiplexed()) {
+                    each.connection().measure(footprint);
                 }
             }
         }

@@ -58,7 +58,7 @@ final class RequestSender {
         if (copy != null) {
             copy.onData(source, bytes);
         }
-        if (call.upstream().mayRefuse() || keepsBodyForRetries()) {
+        if (call.upstream().multiplexed() || keepsBodyForRetries()) {
             sentBody.add(source, bytes);
         } else {
             sentBody.pass();

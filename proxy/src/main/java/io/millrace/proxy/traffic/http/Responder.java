@@ -131,7 +131,7 @@ final class Responder implements BodyTransform.Output {
     boolean send(LocalResponse response, StreamedBody.Listener listener) {
         String error = response.errorText();
         LocalResponse sent = error != null && downstream.speaksGrpc()
-                ? LocalResponse.grpc(Http2Answer.grpcStatus(response.status()), error)
+                ? LocalResponse.grpc(Failure.grpcStatus(response.status()), error)
                 : response;
         BodySource source = response.source();
         ByteBuf shared = response.shared();

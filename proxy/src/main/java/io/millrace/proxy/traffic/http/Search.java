@@ -115,7 +115,7 @@ final class Search implements EndpointSlot.Waiter {
         if (own == null) {
             return false;
         }
-        if (own.connection() instanceof Http2Upstream http2 && !http2.roomy()) {
+        if (!own.connection().roomy()) {
             own.closeIdle();
             return false;
         }
@@ -127,11 +127,7 @@ final class Search implements EndpointSlot.Waiter {
             return true;
         }
         passage.begin(own.endpoint().traffic(), worker.index(), nowNanos);
-        if (own.connection() instanceof Http1Upstream http1) {
-            exchange.onFound(http1);
-        } else {
-            finder.sendOver((Http2Upstream) own.connection());
-        }
+        finder.sendOver(own.connection());
         return true;
     }
 

@@ -20,14 +20,14 @@ import io.millrace.proxy.net.socket.TcpSocket;
  * welcome. Until then every request can go elsewhere, whatever its method; and it is one round trip for thousands of requests.
  */
 final class SharedOpening extends Deadline
-        implements Connecting.Listener, SharedUpstreams.Opening, Http2Upstream.Greeted {
+        implements Connecting.Listener, SharedUpstreams.Opening, UpstreamConnection.Greeted {
 
     /*
      *   CONNECTING ──connected, h2──> GREETING ──SETTINGS──> opened
      *       │  └──connected, http/1.1 chosen──> opened alone     │
      *       └────────────────failed, too late───────────────────┘──> failed
      */
-    private final HttpWorker http;
+    private final HttpUpstreams upstreams;
     private final Worker worker;
     private final Pool pool;
     private final Endpoint endpoint;
@@ -42,9 +42,9 @@ final class SharedOpening extends Deadline
      * @param shared where the connection is to stand
      * @param wantedNanos when the request that asks for it arrived
      */
-    SharedOpening(HttpWorker http, Pool pool, Endpoint endpoint, SharedUpstreams shared, long wantedNanos) {
-        this.http = http;
-        this.worker = http.worker();
+    SharedOpening(HttpUpstreams upstreams, Pool pool, Endpoint endpoint, SharedUpstreams shared, long wantedNanos) {
+        this.upstreams = upstreams;
+        this.worker = upstreams.http.worker();
         this.pool = pool;
         this.endpoint = endpoint;
         this.shared = shared;
@@ -71,10 +71,10 @@ final class SharedOpening extends Deadline
     public void onConnected(Endpoint connected, TcpSocket socket) {
         connecting = null;
         socket.keepAlive(pool.config().connections().keepalive());
-        if (Http2Upstream.spokenOver(socket, pool)) {
+        if (upstreams.speaksHttp2(socket, pool)) {
             worker.setDeadline(this, timeoutNanos() - (worker.nowNanos() - startedNanos));
             int maxStreams = shared.exchangesOfEach(pool.http2().maxStreams());
-            greeting = Http2Upstream.over(socket, endpoint, http, pool, maxStreams, this);
+            greeting = Http2Upstream.over(socket, endpoint, upstreams, pool, maxStreams, this);
         } else if (pool.upstreamProtocol() == UpstreamProtocol.AUTO) {
             shared.openedAlone(this, socket);
         } else {

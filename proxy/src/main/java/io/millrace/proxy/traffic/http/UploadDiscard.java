@@ -14,8 +14,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class UploadDiscard {
-    static final int SLOTS_PER_WORKER = 256;
-
     private static final int MAX_PERIODS = 15;
     private static final int MAX_QUIET_PERIODS = 3;
 

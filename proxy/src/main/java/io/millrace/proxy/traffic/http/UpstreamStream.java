@@ -4,9 +4,7 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.Refusal;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -31,11 +29,11 @@ interface UpstreamStream {
     /** Whether the endpoint has ended its connection for what clients did there, and not for a failure of its own. */
     boolean endedForClients();
 
-    /** Whether the endpoint may say that it did not begin with a request that has reached it: {@link Repeats#onUpstreamRefused}. */
-    boolean mayRefuse();
+    /** Whether it is a stream, which the endpoint may refuse unprocessed: {@link Repeats#onUpstreamRefused}. */
+    boolean multiplexed();
 
     /** Writes a request's head, not flushed yet, and waits for its answer. */
-    void begin(BackendCall carried, RequestHead head, ForwardedPolicy policy, boolean trusted, Client client);
+    void begin(BackendCall carried);
 
     /** Sends on the next {@code bytes} of the request's body, or drops them when the backend takes no more. */
     void requestData(ByteBuf source, int bytes);

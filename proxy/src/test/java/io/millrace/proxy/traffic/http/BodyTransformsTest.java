@@ -334,8 +334,8 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
                 null,
                 null);
         onLoop(() -> {
-            Http1Downstream connection =
-                    new Http1Downstream(this, new HttpWorker(worker), socket, new HttpCounters(), () -> settings);
+            Http1Downstream connection = new Http1Downstream(
+                    this, new HttpWorker(worker, HttpUpstreams::new), socket, new HttpCounters(), () -> settings);
             worker.connections().add(connection);
             connection.begin();
         });

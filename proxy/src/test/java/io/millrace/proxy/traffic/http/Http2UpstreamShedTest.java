@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class Http2UpstreamShedTest implements Http2Upstream.Greeted {
+class Http2UpstreamShedTest implements UpstreamConnection.Greeted {
     private final List<String> outcomes = new ArrayList<>();
 
     @Override
@@ -44,7 +44,12 @@ class Http2UpstreamShedTest implements Http2Upstream.Greeted {
             Worker worker = workers.all().get(0);
             worker.submit(() -> {
                         Http2Upstream connection = Http2Upstream.over(
-                                new MemorySocket(), pool.endpoints().get(0), new HttpWorker(worker), pool, 1, this);
+                                new MemorySocket(),
+                                pool.endpoints().get(0),
+                                new HttpUpstreams(new HttpWorker(worker, HttpUpstreams::new)),
+                                pool,
+                                1,
+                                this);
                         connection.shed(HolderState.NEW, Long.MAX_VALUE);
                         connection.abandonGreeting();
                     })
