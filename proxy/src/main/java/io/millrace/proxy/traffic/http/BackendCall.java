@@ -10,7 +10,6 @@ import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.l4.Relay;
-import io.millrace.proxy.traffic.policy.Mirror;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class BackendCall {
+public final class BackendCall {
 
     /*
      *   IDLE ──begin──> SEARCHING ──found──> SENT ──final head──> ANSWERING ──stop──> IDLE
@@ -44,12 +43,12 @@ final class BackendCall {
 
     final Worker worker;
     final Passage passage = new Passage();
+    final SentBody sentBody = new SentBody(this);
     final Bond bond;
-    final RequestSender sender;
+    public final RequestSender sender;
     final ResponseReceiver receiver;
     final Repeats repeats;
 
-    private final HttpWorker http;
     private final Exchange exchange;
     private final DownstreamStream downstream;
     private final Request request;
@@ -70,7 +69,6 @@ final class BackendCall {
             Request request,
             ExchangeRecorder recorder,
             Responder responder) {
-        this.http = http;
         this.worker = http.worker();
         this.exchange = exchange;
         this.downstream = downstream;
@@ -78,7 +76,7 @@ final class BackendCall {
         this.recorder = recorder;
         this.bond = new Bond(worker);
         this.search = new Search(http, this, passage, bond);
-        this.sender = new RequestSender(this, exchange, request, recorder);
+        this.sender = new RequestSender(this, exchange, request, recorder, sentBody);
         this.receiver = new ResponseReceiver(this, exchange, downstream, request, recorder, responder);
         this.repeats = new Repeats(this, exchange, downstream, request, search);
     }
@@ -110,13 +108,10 @@ final class BackendCall {
         upgradeRequested = head.upgradeRequested();
         receiver.begin();
         recorder.pool(chosen);
-        sender.sentBody.begin();
+        sentBody.begin();
         long key = readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
-        Mirror mirror = request.plan().forwarding().mirror();
-        if (mirror != null && !upgradeRequested && mirror.admit(request, chosen)) {
-            sender.copy = MirroredRequest.start(http, mirror, request, exchange, !downstream.requestComplete());
-        }
+        sender.openStages(downstream);
         chosen.load(worker).exchangeBegun();
         repeats.begin(chosen);
         search.begin(chosen, key, nowNanos);
@@ -273,8 +268,8 @@ final class BackendCall {
         passage.requests(EndpointErrors.pathHash(request.head()));
         recorder.sending(taken.endpoint(), passage.sentNanos());
         taken.begin(this);
-        if (sender.sentBody.begun()) {
-            sender.sentBody.repeat(taken, worker.allocator());
+        if (sentBody.begun()) {
+            sentBody.repeat(taken, worker.allocator());
         }
         exchange.armIdle();
     }
@@ -436,7 +431,7 @@ final class BackendCall {
             return;
         }
         state = State.IDLE;
-        sender.sentBody.drop();
+        sentBody.drop();
         repeats.stopWaiting();
         search.stop();
         UpstreamStream done = upstream;
@@ -448,11 +443,11 @@ final class BackendCall {
         }
         pool().load(worker).exchangeEnded();
         repeats.giveBack();
-        sender.endCopy();
+        sender.closeStages();
     }
 
     void addTo(Footprint footprint) {
-        footprint.add(sender.sentBody.heldBytes());
+        footprint.add(sentBody.heldBytes());
         search.finder.measure(footprint);
         if (upstream != null) {
             upstream.measure(footprint);

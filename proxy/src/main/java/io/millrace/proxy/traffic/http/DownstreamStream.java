@@ -23,7 +23,9 @@ interface DownstreamStream {
     long arrivedNanos(long nowNanos);
 
     /** The time that the client gives the present request to be answered, as one of gRPC says; {@link Long#MAX_VALUE} for any. */
-    long callNanos();
+    default long callNanos() {
+        return Long.MAX_VALUE;
+    }
 
     /** An interim answer (1xx). */
     void answerInterim(ResponseHead head);
@@ -42,7 +44,7 @@ interface DownstreamStream {
      * Lets the next {@code bytes} of the answer's body come straight from {@code source}, where that is possible and the answer
      * goes out as it comes in; else nothing happens.
      */
-    void spliceAnswer(TcpSocket source, long bytes);
+    default void spliceAnswer(TcpSocket source, long bytes) {}
 
     /** Where the body of the response can be sent straight from a file; null if it cannot. */
     default Outgoing fileOutputOrNull() {
@@ -74,7 +76,9 @@ interface DownstreamStream {
     }
 
     /** Whether the client is one of gRPC, which needs errors in its own form. */
-    boolean speaksGrpc();
+    default boolean speaksGrpc() {
+        return false;
+    }
 
     /** Returns whether an error response can still be sent. If so, takes back what was written and has not left. */
     boolean prepareError(Failure failure);

@@ -11,6 +11,7 @@ import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
@@ -21,6 +22,7 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.Pause;
@@ -36,6 +38,7 @@ import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -50,7 +53,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the worker of the client's connection.
  */
-final class Exchange extends Deadline implements Request.Owner, StreamedBody.Listener {
+public final class Exchange extends Deadline implements Request.Owner, StreamedBody.Listener {
 
     /*
      *   IDLE ──begin──> FILTERING ──pool──> FORWARDING ──end──> IDLE
@@ -81,7 +84,9 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
 
     private static final long REDIRECT_BODY_BYTES = 64 * 1024;
 
-    private final HttpWorker http;
+    private static final Tally NO_ROUTE = new Tally();
+
+    final HttpWorker http;
     private final Worker worker;
     private final DownstreamStream downstream;
     private final ExchangeRecorder recorder;
@@ -115,7 +120,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     /** Where the client's side sends the request's body. */
-    BackendCall backend() {
+    public BackendCall backend() {
         return backend;
     }
 
@@ -166,11 +171,12 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     /** Begins with the edited request of a {@link Fetch} or a mirror. Its session and hash key are those of {@code unedited}. */
-    void beginFetch(RoutePlan plan, Pool pool, RequestHead edited, RequestHead unedited, Exchange of) {
+    void beginFetch(String label, Forwarding route, Pool pool, RequestHead edited, RequestHead unedited, Exchange of) {
         if (pool.sendProxy() != SendProxy.OFF) {
             // The socket remembers it from now on. The fetch may connect after the client has left.
             of.request.client().localAddress();
         }
+        RoutePlan plan = new RoutePlan(label, NO_ROUTE, List.of(), 0, null, route, List.of());
         take(plan, edited, of.settings);
         recorder.beginFetch(plan, of.recorder, begunNanos);
         request.begin(plan, head, of.request.client(), of.request.trusted(), null);
@@ -386,7 +392,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     @Override
     public Runnable sendSubrequest(
             RoutePlan plan, String text, long timeoutNanos, Consumer<SubrequestResponse> listener) {
-        subrequest = new Subrequest(http, listener);
+        subrequest = new Subrequest(request, listener);
         subrequest.start(plan, text, settings.forSubrequest(timeoutNanos), request.client());
         return subrequest::cancel;
     }
@@ -497,7 +503,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     // ---- ends
 
     /** Ends without the whole response: with an error response if the client can still get one, else by cutting it off. */
-    void fail(Failure failure) {
+    public void fail(Failure failure) {
         if (state == State.REDIRECTING && failure == Failure.ANSWER_CUT) {
             followRedirect(false);
             return;
@@ -515,7 +521,7 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     /** Ends without telling the client, which has left or is told by its connection: nothing more reaches the backend. */
-    void abandon(Failure failure) {
+    public void abandon(Failure failure) {
         if (state != State.IDLE) {
             recorder.failed(failure, phase(), answering() || state == State.RESPONDING);
             end(false);
@@ -585,6 +591,12 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
         }
     }
 
+    RequestHead copyOf(RequestHead original) {
+        RequestHead copy = http.takeRequestHead(settings.rules());
+        copy.copyRequest(original);
+        return copy;
+    }
+
     void giveBackHead() {
         if (head != null) {
             request.releaseHead();
@@ -620,14 +632,14 @@ final class Exchange extends Deadline implements Request.Owner, StreamedBody.Lis
     }
 
     /** Takes the deadline out of the worker's wheel, as when the connection has ended. */
-    void dispose() {
+    public void dispose() {
         worker.cancelDeadline(this);
     }
 
     // ---- memory
 
     /** Adds what it holds, with its backend connection, to the current part of {@code footprint}. */
-    void addTo(Footprint footprint) {
+    public void addTo(Footprint footprint) {
         footprint.add(head == null ? 0 : head.heldBytes());
         if (subrequest != null) {
             subrequest.addTo(footprint);

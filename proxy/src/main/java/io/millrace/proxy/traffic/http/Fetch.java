@@ -7,9 +7,8 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.EndpointUser;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.policy.Forwarding;
-import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
@@ -57,11 +56,6 @@ public final class Fetch {
         OVER
     }
 
-    /** The client's request counts for the listener and the route. */
-    private static final HttpCounters UNREPORTED = new HttpCounters();
-
-    private static final Tally NO_ROUTE = new Tally();
-
     private final Worker worker;
     private final RequestHead head;
     private final Listener listener;
@@ -70,11 +64,11 @@ public final class Fetch {
     private @Nullable Interception client;
     private State state = State.LISTENED;
 
-    Fetch(HttpWorker http, RequestHead head, Listener listener) {
-        this.worker = http.worker();
+    Fetch(Request original, RequestHead head, Listener listener) {
+        this.worker = original.worker();
         this.head = head;
         this.listener = listener;
-        this.exchange = new Exchange(http, new Receiver(), UNREPORTED);
+        this.exchange = new Receiver(original).exchange;
     }
 
     /** The request, which may be edited until the fetch starts. */
@@ -91,9 +85,8 @@ public final class Fetch {
         client = waiting;
         running().fetches.add(this);
         Forwarding edited =
-                new Forwarding(List.of(), null, route.timeouts(), route.retries(), null, null, route.mirror());
-        RoutePlan plan = new RoutePlan("fetch", NO_ROUTE, List.of(), 0, null, edited, List.of());
-        exchange.beginFetch(plan, pool, head, unedited, of);
+                new Forwarding(List.of(), route.bodyStages(), route.timeouts(), route.retries(), null, null);
+        exchange.beginFetch("fetch", edited, pool, head, unedited, of);
     }
 
     /** Sends the response to the client that waits for it, with its backpressure. Call it from {@link Listener#onHead}. */
@@ -167,8 +160,8 @@ public final class Fetch {
 
     private final class Receiver extends InternalStream {
 
-        Receiver() {
-            super(worker);
+        Receiver(Request original) {
+            super(original);
         }
 
         @Override

@@ -99,11 +99,6 @@ final class Http1ServerStream implements DownstreamStream {
     }
 
     @Override
-    public long callNanos() {
-        return Long.MAX_VALUE;
-    }
-
-    @Override
     public boolean requestComplete() {
         return body.complete();
     }
@@ -111,11 +106,6 @@ final class Http1ServerStream implements DownstreamStream {
     @Override
     public void resumeRequest() {
         connection.pump();
-    }
-
-    @Override
-    public boolean speaksGrpc() {
-        return false;
     }
 
     // ---- the request body

@@ -71,7 +71,7 @@ public final class Interception {
         this.responder = responder;
         this.pool = pool;
         this.handler = handler;
-        this.forwarded = copyOf(request.head());
+        this.forwarded = exchange.copyOf(request.head());
         exchange.backend().bond.removeCookie(pool, forwarded);
         request.editCopy(forwarded);
     }
@@ -92,12 +92,6 @@ public final class Interception {
         return taken == null ? request.head() : taken.forwarded;
     }
 
-    private RequestHead copyOf(RequestHead head) {
-        RequestHead copy = http.takeRequestHead(exchange.settings().rules());
-        copy.copyRequest(head);
-        return copy;
-    }
-
     public boolean open() {
         return open;
     }
@@ -115,7 +109,7 @@ public final class Interception {
 
     /** Makes a fetch of {@link #forwarded}, which the caller may edit before it starts it. */
     public Fetch newFetch(Fetch.Listener listener) {
-        return new Fetch(http, copyOf(forwarded), listener);
+        return new Fetch(request, exchange.copyOf(forwarded), listener);
     }
 
     /**
@@ -128,7 +122,7 @@ public final class Interception {
             fetch = started;
         }
 
-        RequestHead unedited = copyOf(request.head());
+        RequestHead unedited = exchange.copyOf(request.head());
         started.start(own ? this : null, request.plan().forwarding(), pool, unedited, exchange);
         http.giveBack(unedited);
     }

@@ -1,22 +1,45 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.policy.Forwarding;
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RouteTimeouts;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** The client's side of an exchange that Millrace starts itself. It asks for no upgrade, and by default has no body. */
 @NullMarked
-abstract class InternalStream implements DownstreamStream {
+public abstract class InternalStream implements DownstreamStream {
 
+    /** The client's request counts for the listener and the route. */
+    private static final HttpCounters UNREPORTED = new HttpCounters();
+
+    protected final Exchange exchange;
     private final PrivateUpstreams privateUpstreams;
 
-    InternalStream(Worker worker) {
-        privateUpstreams = new PrivateUpstreams(worker);
+    @SuppressWarnings("this-escape") // The exchange only stores the reference.
+    protected InternalStream(Request original) {
+        exchange = new Exchange(((Exchange) original.owner()).http, this, UNREPORTED);
+        privateUpstreams = new PrivateUpstreams(original.worker());
         // Closed, so that a connection that has carried a login is never used again.
         privateUpstreams.close();
+    }
+
+    /** Sends the head of {@code original} to {@code pool} too. The copy waits for no queue or restarting endpoint. */
+    protected final void beginCopy(String label, Request original, Pool pool) {
+        Exchange of = (Exchange) original.owner();
+        RequestHead head = of.copyOf(original.head());
+        original.worker().memory().noteGrowth(head.heldBytes());
+        exchange.backend().skipConnectRetry();
+        exchange.backend().skipQueue();
+        RouteTimeouts timeouts = original.plan().forwarding().timeouts().uncounted();
+        exchange.beginFetch(
+                label, new Forwarding(List.of(), List.of(), timeouts, null, null, null), pool, head, head, of);
     }
 
     @Override
@@ -39,11 +62,6 @@ abstract class InternalStream implements DownstreamStream {
     }
 
     @Override
-    public boolean speaksGrpc() {
-        return false;
-    }
-
-    @Override
     public Spoken spoken() {
         return Spoken.HTTP_1_1;
     }
@@ -57,14 +75,6 @@ abstract class InternalStream implements DownstreamStream {
     public long arrivedNanos(long nowNanos) {
         return nowNanos;
     }
-
-    @Override
-    public long callNanos() {
-        return Long.MAX_VALUE;
-    }
-
-    @Override
-    public void spliceAnswer(TcpSocket source, long bytes) {}
 
     @Override
     public void answerSwitched(

@@ -427,11 +427,6 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     }
 
     @Override
-    public void spliceAnswer(TcpSocket source, long bytes) {
-        // Frames go between the bytes.
-    }
-
-    @Override
     public void answerEnd(byte @Nullable [] lines, int length) {
         if (stream.open()) {
             stream.sendEnd(lines, length);

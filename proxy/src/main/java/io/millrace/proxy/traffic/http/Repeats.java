@@ -97,7 +97,7 @@ final class Repeats implements Load.Waiter {
     void onUpstreamRefused() {
         call.passage.countError();
         call.passage.end();
-        if (!call.sender.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
+        if (!call.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
             call.fail(Failure.UNAVAILABLE);
             return;
         }
@@ -117,7 +117,7 @@ final class Repeats implements Load.Waiter {
         Endpoint endpoint = call.upstream().endpoint();
         call.passage.end();
         boolean allowed = search.finder.tryHttp1(endpoint);
-        if (!allowed || !call.sender.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
+        if (!allowed || !call.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
             call.fail(Failure.HTTP1_REQUIRED);
             return;
         }
@@ -158,9 +158,13 @@ final class Repeats implements Load.Waiter {
         if (!request.hasHead() || !request.head().method().idempotent() || call.receiver.sawInterim()) {
             return false;
         }
-        return call.sender.keepsBodyForRetries()
-                ? downstream.requestComplete() && call.sender.sentBody.whole()
-                : !call.sender.sentBody.begun() && request.head().framing() == BodyFraming.NONE;
+        return keepsBody()
+                ? downstream.requestComplete() && call.sentBody.whole()
+                : !call.sentBody.begun() && request.head().framing() == BodyFraming.NONE;
+    }
+
+    boolean keepsBody() {
+        return policy() != null && request.hasHead() && request.head().method().idempotent();
     }
 
     // ---- limits

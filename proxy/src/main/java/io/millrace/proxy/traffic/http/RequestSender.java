@@ -1,75 +1,92 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestBodyStage;
 import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the body of a {@link BackendCall}'s request to the backend, and keeps it if a retry may need it.
+ * Passes the body of a {@link BackendCall}'s request through its {@link RequestBodyStage}s to the backend.
  *
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class RequestSender {
+public final class RequestSender {
 
-    final SentBody sentBody = new SentBody();
-
-    /** The copy that a mirror gets; null for none. */
-    @Nullable
-    MirroredRequest copy;
+    private static final RequestBodyStage[] NONE = {};
 
     private final BackendCall call;
     private final Exchange exchange;
     private final Request request;
     private final ExchangeRecorder recorder;
 
-    RequestSender(BackendCall call, Exchange exchange, Request request, ExchangeRecorder recorder) {
+    /** Every request has this stage. It is apart from the route's, so that its calls stay monomorphic. */
+    private final RequestBodyStage last;
+
+    private RequestBodyStage[] stages = NONE;
+    private int stageCount;
+
+    RequestSender(
+            BackendCall call, Exchange exchange, Request request, ExchangeRecorder recorder, RequestBodyStage last) {
         this.call = call;
         this.exchange = exchange;
         this.request = request;
         this.recorder = recorder;
+        this.last = last;
+    }
+
+    void openStages(DownstreamStream downstream) {
+        List<RequestBodyStage.Factory> factories = request.plan().forwarding().bodyStages();
+        for (int i = 0; i < factories.size(); i++) {
+            RequestBodyStage stage = factories.get(i).open(request, call.pool(), !downstream.requestComplete());
+            if (stage != null) {
+                if (stageCount == stages.length) {
+                    stages = Arrays.copyOf(stages, factories.size());
+                }
+                stages[stageCount++] = stage;
+            }
+        }
     }
 
     /** Whether {@link #requestData} may be called now; if not, the downstream's {@code resumeRequest} follows. */
-    boolean wantsRequestData() {
+    public boolean wantsRequestData() {
         UpstreamStream upstream = call.upstreamOrNull();
         return upstream != null && upstream.writable();
     }
 
     /** Whether {@link #requestEnd} may be called now: the end needs a connection, but no room on it. */
-    boolean takesRequestEnd() {
+    public boolean takesRequestEnd() {
         return call.upstreamOrNull() != null;
     }
 
     /** The next {@code bytes} of the request's body in {@code source}, which remains the caller's. */
-    void requestData(ByteBuf source, int bytes) {
+    public void requestData(ByteBuf source, int bytes) {
         exchange.moved();
         recorder.received(bytes);
-        Forwarding policies = request.plan().forwarding();
-        if (policies.bodyLimit() != null
-                && policies.bodyLimit().rejects(request, recorder.course().bytesIn())) {
+        long totalBytes = recorder.course().bytesIn();
+        boolean accepted = true;
+        for (int i = 0; accepted && i < stageCount; i++) {
+            accepted = stages[i].onData(request, source, bytes, totalBytes);
+        }
+        if (accepted && last.onData(request, source, bytes, totalBytes)) {
+            call.upstream().requestData(source, bytes);
+        } else {
             source.skipBytes(bytes);
             call.fail(Failure.BODY_TOO_LARGE);
-            return;
         }
-        if (copy != null) {
-            copy.onData(source, bytes);
-        }
-        if (call.upstream().multiplexed() || keepsBodyForRetries()) {
-            sentBody.add(source, bytes);
-        } else {
-            sentBody.pass();
-        }
-        call.upstream().requestData(source, bytes);
     }
 
     /** Lets the next {@code bytes} of the request's body come straight from {@code source}, where that is possible. */
     void spliceRequest(TcpSocket source, long bytes) {
-        if (call.upstreamOrNull() != null && (copy == null || !copy.wantsBody())) {
-            sentBody.pass();
+        boolean allowed = call.upstreamOrNull() != null;
+        for (int i = 0; allowed && i < stageCount; i++) {
+            allowed = stages[i].allowSplice();
+        }
+        if (allowed && last.allowSplice()) {
             call.upstream().spliceRequest(source, bytes);
         }
     }
@@ -87,41 +104,33 @@ final class RequestSender {
     }
 
     /** The request is complete. */
-    void requestEnd(byte @Nullable [] trailers, int trailersLength) {
-        if (copy != null) {
-            copy.onBodyEnd(trailers, trailersLength);
+    public void requestEnd(byte @Nullable [] trailers, int trailersLength) {
+        for (int i = 0; i < stageCount; i++) {
+            stages[i].onBodyEnd(trailers, trailersLength);
         }
-        if (trailers == null) {
-            sentBody.end();
-        } else {
-            sentBody.pass();
-        }
+        last.onBodyEnd(trailers, trailersLength);
         call.upstream().requestEnd(trailers, trailersLength);
         call.passage.sent(call.worker.nowNanos());
         exchange.armIdle();
     }
 
-    void flushRequest() {
+    public void flushRequest() {
         if (call.upstreamOrNull() != null) {
             call.upstream().flush();
         }
-        if (copy != null) {
-            copy.flush();
+        for (int i = 0; i < stageCount; i++) {
+            stages[i].flush();
         }
+        last.flush();
     }
 
-    /** The call has ended. Its copy may go on alone. */
-    void endCopy() {
-        MirroredRequest ended = copy;
-        if (ended != null) {
-            copy = null;
-            ended.onOriginalEnd(recorder.course().status());
+    void closeStages() {
+        int status = recorder.course().status();
+        last.close(status);
+        while (stageCount > 0) {
+            RequestBodyStage stage = stages[--stageCount];
+            stages[stageCount] = null;
+            stage.close(status);
         }
-    }
-
-    boolean keepsBodyForRetries() {
-        return request.plan().forwarding().retries() != null
-                && request.hasHead()
-                && request.head().method().idempotent();
     }
 }

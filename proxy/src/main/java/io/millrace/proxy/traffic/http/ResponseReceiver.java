@@ -95,7 +95,7 @@ final class ResponseReceiver {
             exchange.complete(false, null, 0);
             return false;
         }
-        call.sender.sentBody.drop();
+        call.sentBody.drop();
         if (!responder.redirects()) {
             exchange.giveBackHead();
         }

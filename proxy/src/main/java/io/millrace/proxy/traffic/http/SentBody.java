@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestBodyStage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Arrays;
@@ -13,17 +15,22 @@ import java.util.Arrays;
  *
  * <p>Threading: one worker. Limits: {@value #MOST_BYTES} bytes; of a longer body nothing is kept.
  */
-final class SentBody {
+final class SentBody implements RequestBodyStage {
 
     static final int MOST_BYTES = 16 * 1024;
 
     private static final byte[] NOTHING = {};
 
+    private final BackendCall call;
     private byte[] bytes = NOTHING;
     private int length;
     private boolean begun;
     private boolean ended;
     private boolean whole;
+
+    SentBody(BackendCall call) {
+        this.call = call;
+    }
 
     /** Makes ready for the next request. */
     void begin() {
@@ -49,32 +56,38 @@ final class SentBody {
     }
 
     /** The next {@code count} bytes of {@code source} are about to leave. */
-    void add(ByteBuf source, int count) {
+    @Override
+    public boolean onData(Request request, ByteBuf source, int count, long totalBytes) {
         begun = true;
-        if (!whole) {
-            return;
-        }
-        if (length + count > MOST_BYTES) {
+        boolean wanted = call.upstream().multiplexed() || call.repeats.keepsBody();
+        if (!wanted || !whole || length + count > MOST_BYTES) {
             drop();
-            return;
+            return true;
         }
         if (length + count > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.min(MOST_BYTES, Math.max(length + count, 2 * bytes.length)));
         }
         source.getBytes(source.readerIndex(), bytes, length, count);
         length += count;
+        return true;
     }
 
     /** The end is about to leave. */
-    void end() {
+    @Override
+    public void onBodyEnd(byte[] trailers, int trailersLength) {
         begun = true;
-        ended = true;
+        ended = trailers == null;
+        if (!ended) {
+            drop();
+        }
     }
 
     /** Something leaves that is not kept. */
-    void pass() {
+    @Override
+    public boolean allowSplice() {
         begun = true;
         drop();
+        return true;
     }
 
     /** It is not needed any more. */

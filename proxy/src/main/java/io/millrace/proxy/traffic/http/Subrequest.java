@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.policy.SubrequestResponse;
 import io.millrace.proxy.traffic.policy.SubrequestResponse.Header;
@@ -36,10 +37,6 @@ final class Subrequest extends InternalStream {
     private static final HeadRules RULES =
             new HeadRules(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, HeadRules.UnderscoreNames.ALLOW);
 
-    private static final HttpCounters UNREPORTED = new HttpCounters();
-
-    private final HttpWorker http;
-    private final Exchange exchange;
     private final Consumer<SubrequestResponse> listener;
     private final List<Header> headers = new ArrayList<>();
     private final StringBuilder body = new StringBuilder();
@@ -48,23 +45,21 @@ final class Subrequest extends InternalStream {
     private boolean bodyTooLarge;
 
     /** The listener is called once, unless {@link #cancel} comes first. */
-    Subrequest(HttpWorker http, Consumer<SubrequestResponse> listener) {
-        super(http.worker());
-        this.http = http;
+    Subrequest(Request original, Consumer<SubrequestResponse> listener) {
+        super(original);
         this.listener = listener;
-        this.exchange = new Exchange(http, this, UNREPORTED);
     }
 
     /** @param text a complete HTTP/1.1 request head, one character for each byte */
     void start(RoutePlan plan, String text, HttpSettings settings, Client client) {
-        RequestHead head = http.takeRequestHead(RULES);
+        RequestHead head = exchange.http.takeRequestHead(RULES);
         byte[] bytes = text.getBytes(ISO_8859_1);
         System.arraycopy(bytes, 0, head.room(bytes.length), 0, bytes.length);
         head.fed(bytes.length);
         if (head.advance() != Progress.COMPLETE) {
             throw new IllegalArgumentException("invalid subrequest: " + head.refusal());
         }
-        http.worker().memory().noteGrowth(head.heldBytes());
+        exchange.http.worker().memory().noteGrowth(head.heldBytes());
         exchange.beginSubrequest(plan, head, settings, client);
     }
 

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record Forwarding(
         List<RequestEdit> edits,
-        @Nullable BodyLimit bodyLimit,
+        List<RequestBodyStage.Factory> bodyStages,
         RouteTimeouts timeouts,
         @Nullable Retries retries,
         @Nullable Interceptor interceptor,
-        @Nullable InternalRedirect internalRedirect,
-        @Nullable Mirror mirror) {
+        @Nullable InternalRedirect internalRedirect) {
 
     public static final Forwarding PLAIN =
-            new Forwarding(List.of(), null, RouteTimeouts.INHERITED, null, null, null, null);
+            new Forwarding(List.of(), List.of(), RouteTimeouts.INHERITED, null, null, null);
 
     public Forwarding {
         edits = List.copyOf(edits);
+        bodyStages = List.copyOf(bodyStages);
     }
 
     /** Applies the header edits. Call it once, after the session and hash keys have been read. */

@@ -14,14 +14,13 @@ public final class PlanBuilder {
     private final List<RequestFilter> requestFilters = new ArrayList<>();
     private final List<RequestEdit> requestEdits = new ArrayList<>();
     private final List<ResponseFilter> responseFilters = new ArrayList<>();
+    private final List<RequestBodyStage.Factory> bodyStages = new ArrayList<>();
     private int rateLimitsEnd = -1;
     private @Nullable Action action;
-    private @Nullable BodyLimit bodyLimit;
     private RouteTimeouts timeouts = RouteTimeouts.INHERITED;
     private @Nullable Retries retries;
     private @Nullable Interceptor interceptor;
     private @Nullable InternalRedirect internalRedirect;
-    private @Nullable Mirror mirror;
 
     public void filterRequests(RequestFilter filter) {
         requestFilters.add(filter);
@@ -39,9 +38,8 @@ public final class PlanBuilder {
         this.action = action;
     }
 
-    public void bodyLimit(BodyLimit bodyLimit) {
-        this.bodyLimit = bodyLimit;
-        requestFilters.add(bodyLimit);
+    public void bodyStage(RequestBodyStage.Factory stage) {
+        bodyStages.add(stage);
     }
 
     public void timeouts(RouteTimeouts timeouts) {
@@ -58,10 +56,6 @@ public final class PlanBuilder {
 
     public void internalRedirect(InternalRedirect internalRedirect) {
         this.internalRedirect = internalRedirect;
-    }
-
-    public void mirror(Mirror mirror) {
-        this.mirror = mirror;
     }
 
     /** Adds the filters and edits of a listener's policy, which can have no other steps. */
@@ -97,6 +91,6 @@ public final class PlanBuilder {
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {
-        return new Forwarding(edits, bodyLimit, timeouts, retries, interceptor, internalRedirect, mirror);
+        return new Forwarding(edits, bodyStages, timeouts, retries, interceptor, internalRedirect);
     }
 }

@@ -5,7 +5,6 @@ import io.millrace.proxy.config.schema.Keywords;
 import io.millrace.proxy.config.schema.Quantities;
 import io.millrace.proxy.config.schema.ScalarType;
 import io.millrace.proxy.config.schema.Scalars;
-import io.millrace.proxy.traffic.policy.BodyLimit;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -45,7 +44,9 @@ public final class BodyLimitSpec extends PolicyType<Long, BodyLimitConfig> {
     @Override
     public void compile(BodyLimitConfig config, PolicyContext context, PlanBuilder plan) {
         if (config.bytes() != BodyLimitConfig.UNLIMITED) {
-            plan.bodyLimit(new BodyLimit(config.bytes(), context.scope().counter("max-body", "rejected")));
+            BodyLimit limit = new BodyLimit(config.bytes(), context.scope().counter("max-body", "rejected"));
+            plan.filterRequests(limit);
+            plan.bodyStage((request, pool, bodyFollows) -> limit);
         }
     }
 

@@ -82,7 +82,7 @@ public final class MirrorSpec extends PolicyType<Values, MirrorConfig> {
 
     @Override
     public void compile(MirrorConfig config, PolicyContext context, PlanBuilder plan) {
-        plan.mirror(new RouteMirror(config, context));
+        plan.bodyStage(new RouteMirror(config, context));
     }
 
     @Override

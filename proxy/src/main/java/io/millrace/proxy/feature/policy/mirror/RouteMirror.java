@@ -1,18 +1,29 @@
 package io.millrace.proxy.feature.policy.mirror;
 
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.traffic.policy.Mirror;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestBodyStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The mirror of one route: chooses the requests, bounds their copies and counts how the statuses compare. */
 @NullMarked
-final class RouteMirror implements Mirror {
+final class RouteMirror implements RequestBodyStage.Factory {
+    /** How a copy has ended. */
+    enum Result {
+        /** Also if the response was cut off, as an endless one always is. */
+        RESPONDED,
+        /** The pool gave no response. */
+        FAILED,
+        /** It was given up for want of room, or because the body of the original did not arrive whole. */
+        ABORTED
+    }
+
     private static final String POLICY = "mirror";
     private static final int FIRST_CLASS = 2;
     private static final int CLASSES = 4;
@@ -51,31 +62,29 @@ final class RouteMirror implements Mirror {
     }
 
     @Override
-    public boolean admit(Request request, Pool chosen) {
+    public @Nullable RequestBodyStage open(Request request, Pool chosen, boolean bodyFollows) {
         // A listener's mirror, or a split, can name the request's own pool, which must not run it twice.
-        if (chosen.name().equals(pool.name()) || request.worker().random().nextDouble() >= config.share()) {
-            return false;
+        boolean ownPool = chosen.name().equals(pool.name());
+        if (ownPool
+                || request.head().upgradeRequested()
+                || request.worker().random().nextDouble() >= config.share()) {
+            return null;
         }
         boolean room = usage.requests().incrementAndGet() <= config.maxRequests();
         if (!room) {
             usage.requests().decrementAndGet();
         }
         request.record(room ? sent : dropped);
-        return room;
+        return room ? MirroredRequest.start(this, request, pool, bodyFollows) : null;
     }
 
-    @Override
-    public Pool pool() {
-        return pool;
-    }
-
-    @Override
-    public long timeoutNanos() {
+    /** How long a copy may go on after the original has ended. */
+    long timeoutNanos() {
         return config.timeout().toNanos();
     }
 
-    @Override
-    public boolean reserve(long bytes) {
+    /** Takes room for body bytes that wait for the pool. Returns false if there is none. */
+    boolean reserve(long bytes) {
         boolean room = usage.bytes().addAndGet(bytes) <= config.maxBufferBytes();
         if (!room) {
             release(bytes);
@@ -83,21 +92,20 @@ final class RouteMirror implements Mirror {
         return room;
     }
 
-    @Override
-    public void release(long bytes) {
+    void release(long bytes) {
         usage.bytes().addAndGet(-bytes);
     }
 
-    @Override
-    public void onEnd(Result result) {
+    /** A copy is over, and holds nothing any more. Called once for each copy. */
+    void onEnd(Result result) {
         usage.requests().decrementAndGet();
         if (result != Result.RESPONDED) {
             (result == Result.FAILED ? failed : aborted).increment();
         }
     }
 
-    @Override
-    public void compare(int originalStatus, int copyStatus) {
+    /** Both a copy and its original have ended with a status. */
+    void compare(int originalStatus, int copyStatus) {
         (originalStatus == copyStatus ? same : different[statusClass(originalStatus)][statusClass(copyStatus)])
                 .increment();
     }

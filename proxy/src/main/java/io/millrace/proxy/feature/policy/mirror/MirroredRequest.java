@@ -1,28 +1,27 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.feature.policy.mirror;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.MemoryHolder;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.stats.tally.Tally;
-import io.millrace.proxy.traffic.policy.Forwarding;
-import io.millrace.proxy.traffic.policy.Mirror;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.InternalStream;
+import io.millrace.proxy.traffic.http.RequestSender;
 import io.millrace.proxy.traffic.policy.Request;
-import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.policy.RequestBodyStage;
 import io.millrace.proxy.traffic.wire.BodyFraming;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy of a request that goes to the pool of a {@link Mirror}. It takes the client's place in an {@link Exchange} of
+ * The copy of a request that goes to the pool of a {@link RouteMirror}. It takes the client's place in an exchange of
  * its own, and drops the response.
  *
  * <p>The original never waits for it. Body data that the pool does not take at once is queued, and the copy is aborted
@@ -31,10 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class MirroredRequest extends InternalStream implements MemoryHolder {
-    private static final HttpCounters UNREPORTED = new HttpCounters();
-    private static final Tally NO_ROUTE = new Tally();
-
+final class MirroredRequest extends InternalStream implements RequestBodyStage, MemoryHolder {
     /** Only the status is used. A body is read to keep the connection, unless that would take much of the worker's time. */
     private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
 
@@ -49,8 +45,7 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
     }
 
     private final Worker worker;
-    private final Mirror mirror;
-    private final Exchange exchange;
+    private final RouteMirror mirror;
     private final RequestSender sender;
     private final Queue<byte[]> queue = new ArrayDeque<>(0);
     private final Deadline timeout = new Deadline() {
@@ -70,42 +65,39 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
     /** 0 until the original has ended, and if its client left before there was a status. */
     private int originalStatus;
 
-    private MirroredRequest(HttpWorker http, Mirror mirror, boolean hasBody) {
-        super(http.worker());
-        this.worker = http.worker();
+    private MirroredRequest(RouteMirror mirror, Request request, boolean hasBody) {
+        super(request);
+        this.worker = request.worker();
         this.mirror = mirror;
-        this.exchange = new Exchange(http, this, UNREPORTED);
         this.sender = exchange.backend().sender;
         this.body = hasBody ? Body.ARRIVING : Body.SENT;
     }
 
     /** Sends a copy of {@code request}, whose head is as its own pool gets it. */
-    static MirroredRequest start(HttpWorker http, Mirror mirror, Request request, Exchange original, boolean hasBody) {
-        MirroredRequest copy = new MirroredRequest(http, mirror, hasBody);
-        RequestHead head = http.takeRequestHead(original.settings().rules());
-        head.copyRequest(request.head());
-        http.worker().memory().add(copy);
-        http.worker().memory().noteGrowth(head.heldBytes());
-        copy.exchange.backend().skipConnectRetry();
-        copy.exchange.backend().skipQueue();
-        Forwarding timeouts = new Forwarding(
-                List.of(), null, request.plan().forwarding().timeouts().uncounted(), null, null, null, null);
-        RoutePlan plan = new RoutePlan("mirror", NO_ROUTE, List.of(), 0, null, timeouts, List.of());
-        copy.exchange.beginFetch(plan, mirror.pool(), head, head, original);
+    static MirroredRequest start(RouteMirror mirror, Request request, Pool pool, boolean hasBody) {
+        MirroredRequest copy = new MirroredRequest(mirror, request, hasBody);
+        request.worker().memory().add(copy);
+        copy.beginCopy("mirror", request, pool);
         return copy;
     }
 
     // ---- the original
 
     /** Whether it has to see the rest of the body. */
-    boolean wantsBody() {
+    private boolean wantsBody() {
         return running && body == Body.ARRIVING;
     }
 
+    @Override
+    public boolean allowSplice() {
+        return !wantsBody();
+    }
+
     /** Copies the next {@code bytes} of {@code source}, and leaves them unread. */
-    void onData(ByteBuf source, int bytes) {
+    @Override
+    public boolean onData(Request request, ByteBuf source, int bytes, long totalBytes) {
         if (!wantsBody()) {
-            return;
+            return true;
         }
         if (queue.isEmpty() && sender.wantsRequestData()) {
             int start = source.readerIndex();
@@ -120,9 +112,11 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
         } else {
             cancel();
         }
+        return true;
     }
 
-    void onBodyEnd(byte @Nullable [] lines, int length) {
+    @Override
+    public void onBodyEnd(byte @Nullable [] lines, int length) {
         if (wantsBody()) {
             trailers = lines == null ? null : Arrays.copyOf(lines, length);
             body = Body.ENDED;
@@ -130,12 +124,13 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
         }
     }
 
-    void flush() {
+    @Override
+    public void flush() {
         sender.flushRequest();
     }
 
-    /** @param result its status; 0 for none */
-    void onOriginalEnd(int result) {
+    @Override
+    public void close(int result) {
         originalStatus = result;
         if (!running) {
             compareStatuses();
@@ -195,20 +190,20 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
 
     @Override
     public void answerEnd(byte @Nullable [] lines, int length) {
-        finish(Mirror.Result.FAILED);
+        finish(RouteMirror.Result.FAILED);
     }
 
     @Override
     public void abortAnswer(Failure failure) {
-        finish(Mirror.Result.FAILED);
+        finish(RouteMirror.Result.FAILED);
     }
 
     private void cancel() {
         exchange.abandon(Failure.CLIENT_GONE);
-        finish(Mirror.Result.ABORTED);
+        finish(RouteMirror.Result.ABORTED);
     }
 
-    private void finish(Mirror.Result withoutResponse) {
+    private void finish(RouteMirror.Result withoutResponse) {
         if (!running) {
             return;
         }
@@ -218,7 +213,7 @@ final class MirroredRequest extends InternalStream implements MemoryHolder {
         worker.memory().remove(this);
         queue.clear();
         mirror.release(queuedBytes);
-        mirror.onEnd(status == 0 ? withoutResponse : Mirror.Result.RESPONDED);
+        mirror.onEnd(status == 0 ? withoutResponse : RouteMirror.Result.RESPONDED);
         compareStatuses();
     }
 
