@@ -49,7 +49,8 @@ class ArchitectureTest {
             node.admin node.reload node node.metrics node.cluster
             feature
             control control.client control.admin control.report control.decision
-            traffic.upgrade traffic.listener traffic.http traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.accesslog
+            traffic.upgrade traffic.listener traffic.http.downstream traffic.http.upstream traffic.http
+                traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream
             net.egress net.proxyprotocol net.quic net.tls net.tls.keys net.tls.hello net.bandwidth net.socket net.transfer net.loop
@@ -126,6 +127,17 @@ class ArchitectureTest {
             .that(describe("are of the core", type -> !isFeature(type) && !type.isEquivalentTo(Features.class)))
             .should()
             .dependOnClassesThat(describe("are of a feature", ArchitectureTest::isFeature));
+
+    /** These are public only for the connections in the subpackages. */
+    @ArchTest
+    static final ArchRule thePartsOfAnExchangeStayInsideHttp = classes()
+            .that()
+            .haveNameMatching(
+                    ROOT + "traffic.http.(BackendCall|Repeats|ResponseReceiver|PrivateUpstreams?"
+                            + "|UpstreamStream|BodyReader|BodyWriter|Outgoing|FieldLines|ResponseHeadWriter|WebSocketHandshake)")
+            .should()
+            .onlyHaveDependentClassesThat()
+            .resideInAPackage(ROOT + "traffic.http..");
 
     /** So a feature that no later one uses can be deleted. A policy uses no feature, and none uses it. */
     @ArchTest

@@ -45,9 +45,9 @@ public final class BackendCall {
     final Passage passage = new Passage();
     final SentBody sentBody = new SentBody(this);
     final Bond bond;
-    public final RequestSender sender;
-    final ResponseReceiver receiver;
-    final Repeats repeats;
+    final RequestSender sender;
+    public final ResponseReceiver receiver;
+    public final Repeats repeats;
 
     private final Exchange exchange;
     private final DownstreamStream downstream;
@@ -157,7 +157,7 @@ public final class BackendCall {
     }
 
     /** Whether the request waits for an endpoint below its limit. */
-    boolean queued() {
+    public boolean queued() {
         return state == State.SEARCHING && search.queued();
     }
 
@@ -179,11 +179,11 @@ public final class BackendCall {
         return exchange.settings().bufferBytes();
     }
 
-    boolean toHead() {
+    public boolean toHead() {
         return exchange.toHead();
     }
 
-    RequestHead head() {
+    public RequestHead head() {
         return request.head();
     }
 
@@ -202,7 +202,7 @@ public final class BackendCall {
     }
 
     /** Whether the backend connection carries the client's address, and may be kept for its next request. */
-    boolean keepsForClient() {
+    public boolean keepsForClient() {
         return pool().config().upstream().transparent() && pool().idlePerWorker() > 0;
     }
 
@@ -211,7 +211,7 @@ public final class BackendCall {
     }
 
     /** Ties {@code connection} to this exchange's client connection. */
-    PrivateUpstream own(UpstreamConnection connection) {
+    public PrivateUpstream own(UpstreamConnection connection) {
         return new PrivateUpstream(downstream.privateUpstreams(), connection, !keepsForClient());
     }
 
@@ -240,7 +240,7 @@ public final class BackendCall {
 
     /** Who has the request now; null for nobody. */
     @Nullable
-    Endpoint endpointOrNull() {
+    public Endpoint endpointOrNull() {
         return upstream == null ? null : upstream.endpoint();
     }
 
@@ -249,12 +249,12 @@ public final class BackendCall {
         recorder.course().retried();
     }
 
-    int maxHeadBytes(Endpoint endpoint) {
+    public int maxHeadBytes(Endpoint endpoint) {
         return RequestHeadWriter.bound(head(), client(), endpoint.hostText());
     }
 
     /** Writes the head for {@code endpoint} as HTTP/1.1, in at most {@link #maxHeadBytes}. */
-    void writeHead(ByteBuf out, Endpoint endpoint) {
+    public void writeHead(ByteBuf out, Endpoint endpoint) {
         ForwardedPolicy policy = exchange.settings().forwarded();
         RequestHeadWriter.write(
                 out, head(), policy, request.trusted(), client(), endpoint.hostText(), recorder.marks());
@@ -310,13 +310,13 @@ public final class BackendCall {
         state = State.SEARCHING;
     }
 
-    void onUpstreamWritable() {
+    public void onUpstreamWritable() {
         exchange.moved();
         downstream.resumeRequest();
     }
 
     /** The endpoint has ended the connection for the length of the request's head: so it would again, and so would others. */
-    void onHeadRefused() {
+    public void onHeadRefused() {
         passage.end();
         fail(Failure.HEAD_TOO_LONG);
     }
@@ -326,7 +326,7 @@ public final class BackendCall {
      *
      * @param tunnel that the exchange has become; null for none
      */
-    void disconnectFrom(Predicate<Endpoint> down, @Nullable Relay tunnel) {
+    public void disconnectFrom(Predicate<Endpoint> down, @Nullable Relay tunnel) {
         UpstreamStream current = upstream;
         if (state == State.SEARCHING) {
             search.disconnectFrom(down);
@@ -362,7 +362,7 @@ public final class BackendCall {
      * Whether the request body may arrive at any rate, bounded only by the stream idle timeout: after the response has begun, and
      * for gRPC. Any client can claim gRPC, so the backend has to speak HTTP/2 as well.
      */
-    boolean exemptFromBodyRate() {
+    public boolean exemptFromBodyRate() {
         return switch (state) {
             case IDLE -> exchange.respondsLocally() || (request.hasHead() && speaksGrpc());
             case SEARCHING -> speaksGrpc();
@@ -408,7 +408,7 @@ public final class BackendCall {
     }
 
     /** Fails the exchange, and counts that against the endpoint if it is to blame. */
-    void fail(Failure failure) {
+    public void fail(Failure failure) {
         boolean awaitsResponse = state != State.ANSWERING && downstream.requestComplete();
         EndpointBlame.requestFailed(failure, passage, awaitsResponse, exchange.requestNanos(), worker.nowNanos());
         exchange.fail(failure);

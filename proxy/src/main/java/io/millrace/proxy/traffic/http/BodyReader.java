@@ -15,7 +15,7 @@ import io.netty.util.ByteProcessor;
  *
  * <p>Threading: the connection's loop. Errors: {@link #refusal} after a chunk or trailer that breaks the grammar.
  */
-final class BodyReader implements ByteProcessor {
+public final class BodyReader implements ByteProcessor {
 
     private final TrailerRule trailerRule;
 
@@ -24,11 +24,11 @@ final class BodyReader implements ByteProcessor {
     private ChunkReader chunks;
     private boolean ended = true;
 
-    BodyReader(TrailerRule trailerRule) {
+    public BodyReader(TrailerRule trailerRule) {
         this.trailerRule = trailerRule;
     }
 
-    void begin(BodyFraming messageFraming, long contentLength, HeadRules rules) {
+    public void begin(BodyFraming messageFraming, long contentLength, HeadRules rules) {
         framing = messageFraming;
         remaining = contentLength;
         ended = messageFraming == BodyFraming.NONE || messageFraming == BodyFraming.LENGTH && contentLength == 0;
@@ -41,7 +41,7 @@ final class BodyReader implements ByteProcessor {
     }
 
     /** How many bytes at the reader index are body data; 0 when more must come first, or the body has ended or is broken. */
-    int nextBytes(ByteBuf in) {
+    public int nextBytes(ByteBuf in) {
         if (ended) {
             return 0;
         }
@@ -76,17 +76,17 @@ final class BodyReader implements ByteProcessor {
     }
 
     /** The bytes that are still to come of a body of known length; 0 for any other. */
-    long remaining() {
+    public long remaining() {
         return framing == BodyFraming.LENGTH ? remaining : 0;
     }
 
     /** Bytes of a body of known length have gone by without being seen here. */
-    void passed(long bytes) {
+    public void passed(long bytes) {
         remaining -= bytes;
         ended = remaining == 0;
     }
 
-    void taken(int bytes) {
+    public void taken(int bytes) {
         if (framing == BodyFraming.CHUNKED) {
             chunks.dataConsumed(bytes);
         } else if (framing == BodyFraming.LENGTH) {
@@ -96,13 +96,13 @@ final class BodyReader implements ByteProcessor {
     }
 
     /** The connection has ended, which is how a body until close ends. */
-    void inputEnded() {
+    public void inputEnded() {
         if (framing == BodyFraming.UNTIL_CLOSE) {
             ended = true;
         }
     }
 
-    boolean complete() {
+    public boolean complete() {
         return ended;
     }
 
@@ -111,26 +111,26 @@ final class BodyReader implements ByteProcessor {
     }
 
     /** Why the body is not passed on; null while it is fine. */
-    Refusal refusal() {
+    public Refusal refusal() {
         return framing == BodyFraming.CHUNKED ? chunks.refusal() : null;
     }
 
     /** The trailer lines of a complete chunked body; null when it has none. */
-    byte[] trailersOrNull() {
+    public byte[] trailersOrNull() {
         return framing == BodyFraming.CHUNKED && chunks.trailersLength() > 0 ? chunks.trailers() : null;
     }
 
-    int trailersLength() {
+    public int trailersLength() {
         return framing == BodyFraming.CHUNKED ? chunks.trailersLength() : 0;
     }
 
     /** The memory of the trailers, which stays until the next chunked body or {@link #dropTrailers}. */
-    int heldBytes() {
+    public int heldBytes() {
         return chunks == null ? 0 : chunks.trailers().length;
     }
 
     /** Frees the trailers of a body that is over. An array that {@link #trailersOrNull} has returned stays valid. */
-    void dropTrailers() {
+    public void dropTrailers() {
         if (heldBytes() > 0) {
             chunks = null;
             framing = BodyFraming.NONE;

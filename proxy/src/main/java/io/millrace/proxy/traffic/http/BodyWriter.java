@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Threading: the connection's loop.
  */
-final class BodyWriter {
+public final class BodyWriter {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final int CRLF = '\r' << 8 | '\n';
@@ -19,20 +19,20 @@ final class BodyWriter {
     private final Outgoing out;
     private BodyFraming framing = BodyFraming.NONE;
 
-    BodyWriter(Outgoing out) {
+    public BodyWriter(Outgoing out) {
         this.out = out;
     }
 
-    void begin(BodyFraming messageFraming) {
+    public void begin(BodyFraming messageFraming) {
         framing = messageFraming;
     }
 
-    BodyFraming framing() {
+    public BodyFraming framing() {
         return framing;
     }
 
     /** Sends the next {@code bytes} of {@code source}, which remains the caller's. A message without body drops them. */
-    void data(ByteBuf source, int bytes) {
+    public void data(ByteBuf source, int bytes) {
         switch (framing) {
             case NONE -> source.skipBytes(bytes);
             case LENGTH, UNTIL_CLOSE -> out.send(source, bytes);
@@ -45,7 +45,7 @@ final class BodyWriter {
     }
 
     /** Ends the body. {@code trailers} holds whole lines; null for none. */
-    void end(byte[] trailers, int trailersLength) {
+    public void end(byte[] trailers, int trailersLength) {
         if (framing == BodyFraming.CHUNKED) {
             ByteBuf room = out.room(5 + trailersLength);
             room.writeByte('0').writeShort(CRLF);

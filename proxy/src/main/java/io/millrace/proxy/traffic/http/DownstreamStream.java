@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBuf;
  *
  * <p>Threading: the connection's worker.
  */
-interface DownstreamStream {
+public interface DownstreamStream {
 
     /** What is spoken with the client. */
     Spoken spoken();

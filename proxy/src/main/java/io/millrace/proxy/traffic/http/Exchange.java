@@ -109,7 +109,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     private long begunNanos;
     private long movedNanos;
 
-    Exchange(HttpWorker http, DownstreamStream downstream, HttpCounters counters) {
+    public Exchange(HttpWorker http, DownstreamStream downstream, HttpCounters counters) {
         this.http = http;
         this.worker = http.worker();
         this.downstream = downstream;
@@ -120,6 +120,10 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     /** Where the client's side sends the request's body. */
+    public RequestSender sender() {
+        return backend.sender;
+    }
+
     public BackendCall backend() {
         return backend;
     }
@@ -128,12 +132,12 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         return settings;
     }
 
-    boolean toHead() {
+    public boolean toHead() {
         return responder.toHead();
     }
 
     /** What has come of it so far; a tunnel that it has become goes on with that. */
-    Course course() {
+    public Course course() {
         return recorder.course();
     }
 
@@ -144,7 +148,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
      *
      * <p>Ownership: takes {@code requestHead}; its body follows through {@link RequestSender#requestData}.
      */
-    void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
+    public void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
         RouteRequest routed = http.routeRequest()
                 .set(requestHead, client, trusted ? current.forwarded().trusted() : null);
         RoutePlan route = current.routes().match(routed);
@@ -283,12 +287,12 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     /** Whether the response that is being sent needs no request body. */
-    boolean respondsLocally() {
+    public boolean respondsLocally() {
         return state == State.RESPONDING;
     }
 
     /** Sends an error for a request that has no exchange, with the response filters of the listener. */
-    void refuse(LocalResponse error, boolean toHead, HttpSettings current, boolean trusted, Client client) {
+    public void refuse(LocalResponse error, boolean toHead, HttpSettings current, boolean trusted, Client client) {
         request.begin(current.unrouted(), null, client, trusted, null);
         responder.begin(toHead);
         responder.send(error, this);
@@ -308,7 +312,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         }
     }
 
-    void onDownstreamWritable() {
+    public void onDownstreamWritable() {
         if (responder.rateExhausted()) {
             return;
         }
@@ -607,7 +611,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     /** The connection it was switched to has ended. */
-    void tunnelEnded(Relay tunnel) {
+    public void tunnelEnded(Relay tunnel) {
         request.end();
         backend.end();
         if (tunnel.endedByOrNull() != null) {
@@ -617,7 +621,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     /** The connection it was switched to moves to another process. */
-    Relayed detachTunnel(Accepted accepted, Relay tunnel, long drainNanos) {
+    public Relayed detachTunnel(Accepted accepted, Relay tunnel, long drainNanos) {
         Bond bond = backend.bond;
         RelayTarget target = RelayTarget.of(
                 request.plan().label(),
@@ -652,7 +656,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     /** As {@link #addTo}, and ends the part by how the latest exchange has moved. Returns its state. */
-    HolderState measure(Footprint footprint) {
+    public HolderState measure(Footprint footprint) {
         addTo(footprint);
         footprint.progressAt(movedNanos);
         boolean uploading = !downstream.requestComplete()

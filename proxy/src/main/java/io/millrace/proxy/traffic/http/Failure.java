@@ -59,7 +59,7 @@ public enum Failure {
     }
 
     /** Who has ended the exchange, as the access log says it. */
-    By by() {
+    public By by() {
         return by;
     }
 
@@ -79,7 +79,7 @@ public enum Failure {
     }
 
     /** What the client is sent; null when there is nobody to answer. */
-    LocalResponse response() {
+    public LocalResponse response() {
         return response;
     }
 
@@ -87,7 +87,7 @@ public enum Failure {
         return phrase;
     }
 
-    static int grpcStatus(int status) {
+    public static int grpcStatus(int status) {
         return switch (status) {
             case 400, 413, 414, 431 -> 13;
             case 401 -> 16;

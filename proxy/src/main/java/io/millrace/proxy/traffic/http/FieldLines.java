@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /** What requests and answers have in common when their heads are written. */
-final class FieldLines {
+public final class FieldLines {
 
     static final byte[] CHUNKED = ascii("Transfer-Encoding: chunked\r\n");
     private static final byte[] UPGRADE = ascii("Connection: Upgrade\r\nUpgrade: ");
@@ -18,7 +18,7 @@ final class FieldLines {
 
     private FieldLines() {}
 
-    static byte[] ascii(String text) {
+    public static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -38,18 +38,18 @@ final class FieldLines {
     }
 
     /** The value of a field. For the few whose rarity pays for a string. */
-    static String value(Head head, int field) {
+    public static String value(Head head, int field) {
         int start = head.valueStart(field);
         return new String(head.bytes(), start, head.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
     }
 
     /** Whether the name of a field is {@code lowerCase} in any case. */
-    static boolean isNamed(byte[] lowerCase, Head head, int field) {
+    public static boolean isNamed(byte[] lowerCase, Head head, int field) {
         return sameName(lowerCase, head.bytes(), head.nameStart(field), head.nameEnd(field));
     }
 
     /** Whether the name from {@code from} to {@code to} is {@code lowerCase} in any case. */
-    static boolean sameName(byte[] lowerCase, byte[] b, int from, int to) {
+    public static boolean sameName(byte[] lowerCase, byte[] b, int from, int to) {
         if (to - from != lowerCase.length) {
             return false;
         }
@@ -64,7 +64,7 @@ final class FieldLines {
     }
 
     /** Whether the content of a message is that of gRPC. */
-    static boolean isGrpc(Head head) {
+    public static boolean isGrpc(Head head) {
         for (int field = 0; field < head.fieldCount(); field++) {
             if (isNamed(CONTENT_TYPE, head, field)) {
                 int from = head.valueStart(field);

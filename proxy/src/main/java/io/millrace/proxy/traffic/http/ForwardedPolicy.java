@@ -20,7 +20,7 @@ public record ForwardedPolicy(ForwardedConfig config, Networks trusted) {
         this(config, new Networks(config.trustedProxies(), List.of(), false));
     }
 
-    boolean trusts(InetAddress client) {
+    public boolean trusts(InetAddress client) {
         return trusted.contains(client);
     }
 

@@ -11,5 +11,5 @@ package io.millrace.proxy.traffic.http;
 public record Http2Settings(int maxStreams, int windowBytes, int maxRequests, long maxAgeNanos) {
 
     /** For a connection that agreed on HTTP/2 just before the listener was told not to speak it any more. */
-    static final Http2Settings DEFAULT = new Http2Settings(100, 64 * 1024, 0, 0);
+    public static final Http2Settings DEFAULT = new Http2Settings(100, 64 * 1024, 0, 0);
 }

@@ -40,10 +40,10 @@ public final class HttpWorker implements MemoryHolder {
      * From how much on the rest of a body of known length goes past memory. Two reads of the usual size: for less, the calls of a
      * splice and the read that shows its end cost what the copy does.
      */
-    static final long SPLICED_BYTES = 32 * 1024;
+    public static final long SPLICED_BYTES = 32 * 1024;
 
     private static final int SPARE_HEADS = 256;
-    static final int DISCARD_SLOTS = 256;
+    private static final int DISCARD_SLOTS = 256;
 
     /** Bounds for what backends send; not configurable, since backends are the operator's own. */
     private static final HeadRules RESPONSE_RULES = new HeadRules(64 * 1024, 1, 256, UnderscoreNames.ALLOW);
@@ -75,7 +75,7 @@ public final class HttpWorker implements MemoryHolder {
         return sample;
     }
 
-    Worker worker() {
+    public Worker worker() {
         return worker;
     }
 
@@ -83,37 +83,37 @@ public final class HttpWorker implements MemoryHolder {
         return routeRequest;
     }
 
-    LogBudget badMessageLog() {
+    public LogBudget badMessageLog() {
         return badMessageLog;
     }
 
     /** The closing connections that discard an upload. */
-    Allowance discardSlots() {
+    public Allowance discardSlots() {
         return discardSlots;
     }
 
     /** The course of a request that comes to nothing. Ownership: shared; begun and reported within one call. */
-    Course refused() {
+    public Course refused() {
         return refused;
     }
 
     /** Where the fields of an HTTP/2 request become text. Ownership: shared; filled and read within one call. */
-    RequestText requestText() {
+    public RequestText requestText() {
         return requestText;
     }
 
     /** Where the trailers of an HTTP/2 request become text. Ownership: as of {@link #requestText}. */
-    TrailerText requestTrailers() {
+    public TrailerText requestTrailers() {
         return requestTrailers;
     }
 
     /** Where the fields of an HTTP/2 answer become text. Ownership: as of {@link #requestText}. */
-    ResponseText responseText() {
+    public ResponseText responseText() {
         return responseText;
     }
 
     /** Where the trailers of an HTTP/2 answer become text. Ownership: as of {@link #requestText}. */
-    TrailerText answerTrailers() {
+    public TrailerText answerTrailers() {
         return answerTrailers;
     }
 
@@ -123,7 +123,7 @@ public final class HttpWorker implements MemoryHolder {
     }
 
     /** Ownership: the caller's, until {@link #giveBack(RequestHead)}. */
-    RequestHead takeRequestHead(HeadRules rules) {
+    public RequestHead takeRequestHead(HeadRules rules) {
         RequestHead spare = requestHeads.pollLast();
         if (spare == null) {
             return new RequestHead(rules);
@@ -132,7 +132,7 @@ public final class HttpWorker implements MemoryHolder {
         return spare;
     }
 
-    void giveBack(RequestHead head) {
+    public void giveBack(RequestHead head) {
         if (requestHeads.size() < SPARE_HEADS) {
             head.reset();
             requestHeads.addLast(head);
@@ -140,12 +140,12 @@ public final class HttpWorker implements MemoryHolder {
     }
 
     /** Ownership: the caller's, until {@link #giveBack(ResponseHead)}. */
-    ResponseHead takeResponseHead() {
+    public ResponseHead takeResponseHead() {
         ResponseHead spare = responseHeads.pollLast();
         return spare == null ? new ResponseHead(RESPONSE_RULES) : spare;
     }
 
-    void giveBack(ResponseHead head) {
+    public void giveBack(ResponseHead head) {
         if (responseHeads.size() < SPARE_HEADS) {
             head.reset();
             responseHeads.addLast(head);
@@ -153,19 +153,19 @@ public final class HttpWorker implements MemoryHolder {
     }
 
     /** Ownership: the caller's, until {@link #giveBack(AccessRecord)}. */
-    AccessRecord takeRecord() {
+    public AccessRecord takeRecord() {
         AccessRecord spare = records.pollLast();
         return spare == null ? new AccessRecord() : spare;
     }
 
-    void giveBack(AccessRecord record) {
+    public void giveBack(AccessRecord record) {
         if (records.size() < SPARE_HEADS) {
             records.addLast(record);
         }
     }
 
     /** As {@link HeadFeed#feed}, and reports growth to the memory budget: one more byte can double a head's array. */
-    Progress feed(Head head, ByteBuf in) {
+    public Progress feed(Head head, ByteBuf in) {
         int heldBefore = head.heldBytes();
         Progress progress = HeadFeed.feed(head, in);
         worker.memory().noteGrowth(head.heldBytes() - heldBefore);
@@ -187,7 +187,7 @@ public final class HttpWorker implements MemoryHolder {
         records.clear();
     }
 
-    static HeadRules responseRules() {
+    public static HeadRules responseRules() {
         return RESPONSE_RULES;
     }
 }

@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBuf;
  *
  * <p>Threading: the socket's worker. Ownership: of the gathered buffer, until it is written or discarded.
  */
-final class Outgoing {
+public final class Outgoing {
 
     /** What is copied at most: more costs less as a second piece of the same write. */
     private static final int COPY_LIMIT_BYTES = 4096;
@@ -22,13 +22,13 @@ final class Outgoing {
     private boolean unflushed;
     private int writes;
 
-    Outgoing(TcpSocket socket, SpareBuffers buffers) {
+    public Outgoing(TcpSocket socket, SpareBuffers buffers) {
         this.socket = socket;
         this.buffers = buffers;
     }
 
     /** A buffer with room for {@code bytes} more, whose content leaves with the next {@link #flush}. */
-    ByteBuf room(int bytes) {
+    public ByteBuf room(int bytes) {
         if (gathered != null && gathered.writableBytes() < bytes) {
             writeGathered();
         }
@@ -64,11 +64,11 @@ final class Outgoing {
     }
 
     /** How often something was handed to the socket, and so out of the reach of {@link #discard}; may wrap around. */
-    int writes() {
+    public int writes() {
         return writes;
     }
 
-    void flush() {
+    public void flush() {
         writeGathered();
         if (unflushed) {
             unflushed = false;
@@ -77,7 +77,7 @@ final class Outgoing {
     }
 
     /** Flushes where the socket is closed right afterwards, and the peer sends nothing more. */
-    void flushBeforeEnd() {
+    public void flushBeforeEnd() {
         if (gathered != null) {
             socket.endFollows();
         }
@@ -85,7 +85,7 @@ final class Outgoing {
     }
 
     /** Forgets what is gathered. */
-    void discard() {
+    public void discard() {
         if (gathered != null) {
             ByteBuf empty = gathered;
             gathered = null;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Threading: the worker of both connections.
  */
 @NullMarked
-final class PrivateUpstream implements ReservedUpstreams.Reserved {
+public final class PrivateUpstream implements ReservedUpstreams.Reserved {
 
     enum Login {
         /** The client has not sent credentials, or must send them again. */
@@ -53,12 +53,12 @@ final class PrivateUpstream implements ReservedUpstreams.Reserved {
         return pinned;
     }
 
-    void onRequest(RequestHead request) {
+    public void onRequest(RequestHead request) {
         credentialsSent = request.connectionAuth();
         pinned |= credentialsSent;
     }
 
-    void onFinalResponse(ResponseHead response) {
+    public void onFinalResponse(ResponseHead response) {
         pinned |= response.connectionAuth();
         if (response.challengesConnection()) {
             login = credentialsSent ? Login.HANDSHAKE : Login.NONE;
@@ -68,12 +68,12 @@ final class PrivateUpstream implements ReservedUpstreams.Reserved {
     }
 
     /** Keeps the connection for its client's next request. If this returns false, the caller closes it. */
-    boolean tryKeep() {
+    public boolean tryKeep() {
         return owner.tryAdd(this);
     }
 
     /** Does nothing if the connection is not idle. */
-    void leaveIdle() {
+    public void leaveIdle() {
         owner.remove(this);
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * limit of idle connections. At either limit the oldest is closed, those without a login first.
  */
 @NullMarked
-final class PrivateUpstreams {
+public final class PrivateUpstreams {
 
     static final int MAX_IDLE = 32;
 
@@ -29,7 +29,7 @@ final class PrivateUpstreams {
 
     private boolean closed;
 
-    PrivateUpstreams(Worker worker) {
+    public PrivateUpstreams(Worker worker) {
         this.worker = worker;
     }
 
@@ -127,12 +127,12 @@ final class PrivateUpstreams {
     }
 
     /** Whether a backend has logged the client in on one of the connections, or is doing so. */
-    boolean hasLogin() {
+    public boolean hasLogin() {
         return idle != null && idle.stream().anyMatch(each -> each.login() != Login.NONE);
     }
 
     /** The client connection has ended. */
-    void close() {
+    public void close() {
         closed = true;
         if (idle != null) {
             List.copyOf(idle).forEach(PrivateUpstream::closeIdle);
@@ -140,7 +140,7 @@ final class PrivateUpstreams {
     }
 
     /** Adds the idle HTTP/1.1 connections to the current part of {@code footprint}. HTTP/2 connections report themselves. */
-    void measure(Footprint footprint) {
+    public void measure(Footprint footprint) {
         if (idle != null) {
             for (PrivateUpstream each : idle) {
                 if (!each.connection().multiplexed()) {

@@ -14,7 +14,7 @@ import io.millrace.proxy.traffic.wire.BodyFraming;
  *
  * <p>Threading: the worker of the client's connection.
  */
-final class Repeats implements Load.Waiter {
+public final class Repeats implements Load.Waiter {
 
     private static final int MAX_REPLAYS = 2;
 
@@ -62,7 +62,7 @@ final class Repeats implements Load.Waiter {
     // ---- causes
 
     /** The backend's connection ended before the answer was complete, or the backend gave the request up. */
-    void onUpstreamLost(boolean answerBegun) {
+    public void onUpstreamLost(boolean answerBegun) {
         if (exchange.ageNanos() >= downstream.callNanos()) {
             call.passage.end();
             call.fail(Failure.CALL_DEADLINE);
@@ -94,7 +94,7 @@ final class Repeats implements Load.Waiter {
     }
 
     /** The endpoint has refused to begin with the request: that may go elsewhere, whatever its method, as long as all of it is here. */
-    void onUpstreamRefused() {
+    public void onUpstreamRefused() {
         call.passage.countError();
         call.passage.end();
         if (!call.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
@@ -113,7 +113,7 @@ final class Repeats implements Load.Waiter {
      *
      * <p>Spec: RFC 9113 section 7.
      */
-    void onHttp1Required() {
+    public void onHttp1Required() {
         Endpoint endpoint = call.upstream().endpoint();
         call.passage.end();
         boolean allowed = search.finder.tryHttp1(endpoint);
@@ -130,7 +130,7 @@ final class Repeats implements Load.Waiter {
      * The endpoint is down and nothing has come of the answer: the request moves to another one if it may. One that may not
      * goes on waiting, since the endpoint may have acted on it and may still answer.
      */
-    void onEndpointDown() {
+    public void onEndpointDown() {
         if (call.sent() && repeatable() && tryMove()) {
             call.passage.end();
             Endpoint endpoint = call.upstream().endpoint();
@@ -140,7 +140,7 @@ final class Repeats implements Load.Waiter {
     }
 
     /** As {@link #onEndpointDown}, but the endpoint stays a candidate, and is not blamed for whatever follows. */
-    void onLinkDown(boolean responseBegun) {
+    public void onLinkDown(boolean responseBegun) {
         call.passage.excuse();
         if (call.sent() && !responseBegun && repeatable() && tryMove()) {
             call.passage.end();

@@ -81,7 +81,7 @@ public final class RequestSender {
     }
 
     /** Lets the next {@code bytes} of the request's body come straight from {@code source}, where that is possible. */
-    void spliceRequest(TcpSocket source, long bytes) {
+    public void spliceRequest(TcpSocket source, long bytes) {
         boolean allowed = call.upstreamOrNull() != null;
         for (int i = 0; allowed && i < stageCount; i++) {
             allowed = stages[i].allowSplice();
@@ -92,13 +92,13 @@ public final class RequestSender {
     }
 
     /** Counts body bytes that the kernel has spliced. */
-    void requestSpliced(long bytes) {
+    public void requestSpliced(long bytes) {
         exchange.moved();
         recorder.received(bytes);
     }
 
     /** Whether bytes of the request wait for the backend to take them. */
-    boolean requestBlocked() {
+    public boolean requestBlocked() {
         UpstreamStream upstream = call.upstreamOrNull();
         return upstream != null && upstream.blocked();
     }

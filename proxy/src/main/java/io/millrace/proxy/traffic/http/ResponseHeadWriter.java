@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
  *
  * <p>Spec: RFC 9110 section 7.6.1, RFC 9112 section 9.3.
  */
-final class ResponseHeadWriter {
+public final class ResponseHeadWriter {
 
     private static final byte[] VERSION = FieldLines.ascii("HTTP/1.1 ");
     private static final byte[] CLOSE = FieldLines.ascii("Connection: close\r\n");
@@ -19,7 +19,7 @@ final class ResponseHeadWriter {
     private static final int ADDITIONS = 256;
 
     /** What an answer says about the connection it comes on. */
-    enum Persistence {
+    public enum Persistence {
         /** HTTP/1.1's own: kept, and not mentioned. */
         KEPT,
         /** Kept, and said so to an HTTP/1.0 client. */
@@ -29,7 +29,7 @@ final class ResponseHeadWriter {
 
     private ResponseHeadWriter() {}
 
-    static int bound(ResponseHead head) {
+    public static int bound(ResponseHead head) {
         return head.length() + head.fieldCount() + ADDITIONS;
     }
 
@@ -43,7 +43,7 @@ final class ResponseHeadWriter {
      *
      * @param sayEmpty whether the answer might have a body and has none, which nothing else in it says
      */
-    static void write(ByteBuf out, ResponseHead head, BodyFraming framing, boolean sayEmpty, Persistence persistence) {
+    public static void write(ByteBuf out, ResponseHead head, BodyFraming framing, boolean sayEmpty, Persistence persistence) {
         writeStatusAndFields(out, head);
         if (sayEmpty) {
             out.writeBytes(EMPTY);
@@ -60,7 +60,7 @@ final class ResponseHeadWriter {
     }
 
     /** Writes an interim answer; 101 keeps its Upgrade. */
-    static void writeInterim(ByteBuf out, ResponseHead head) {
+    public static void writeInterim(ByteBuf out, ResponseHead head) {
         writeStatusAndFields(out, head);
         if (head.status() == 101) {
             FieldLines.writeUpgrade(out, head);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection.
  */
 @NullMarked
-final class ResponseReceiver {
+public final class ResponseReceiver {
 
     /** 1xx responses that one request may get; more are an attack or a loop. */
     private static final int MAX_INTERIM_ANSWERS = 16;
@@ -59,7 +59,7 @@ final class ResponseReceiver {
      * Whether {@code response} must wait for the rest of the request's body. A tunnel starts behind the whole body;
      * and a step of a login must leave both connections usable for the next one.
      */
-    boolean mustAwaitBody(ResponseHead response) {
+    public boolean mustAwaitBody(ResponseHead response) {
         if (downstream.requestComplete()) {
             return false;
         }
@@ -70,7 +70,7 @@ final class ResponseReceiver {
     }
 
     /** An interim or final head; {@code rest} is what came behind it. Returns whether reading goes on here. */
-    boolean onResponseHead(ResponseHead response, BodyFraming framing, ByteBuf rest) {
+    public boolean onResponseHead(ResponseHead response, BodyFraming framing, ByteBuf rest) {
         exchange.moved();
         if (response.status() == 101) {
             return switchProtocols(response, rest);
@@ -153,33 +153,33 @@ final class ResponseReceiver {
     }
 
     /** The next {@code bytes} of the response's body in {@code source}, which remains the caller's. */
-    void onResponseData(ByteBuf source, int bytes) {
+    public void onResponseData(ByteBuf source, int bytes) {
         exchange.moved();
         responder.data(source, bytes);
     }
 
     /** Lets the next {@code bytes} of the response's body come straight from {@code source}, where that is possible. */
-    void spliceResponse(TcpSocket source, long bytes) {
+    public void spliceResponse(TcpSocket source, long bytes) {
         responder.splice(source, bytes);
     }
 
     /** Counts body bytes that the kernel has spliced. */
-    void onResponseSpliced(long bytes) {
+    public void onResponseSpliced(long bytes) {
         exchange.moved();
         recorder.sent(bytes);
     }
 
     /** Whether the client's side has no room for more of the response. */
-    boolean downstreamFull() {
+    public boolean downstreamFull() {
         return responder.full();
     }
 
-    void onResponseReadComplete() {
+    public void onResponseReadComplete() {
         responder.flush();
     }
 
     /** The response is complete. {@code reusable} says whether the backend keeps its connection. */
-    void onResponseEnd(byte @Nullable [] trailers, int trailersLength, boolean reusable) {
+    public void onResponseEnd(byte @Nullable [] trailers, int trailersLength, boolean reusable) {
         if (trailers != null
                 && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
             call.passage.countError();
@@ -194,13 +194,13 @@ final class ResponseReceiver {
     }
 
     /** The backend's response broke a rule of the grammar. */
-    void onResponseRefused(Refusal refusal) {
+    public void onResponseRefused(Refusal refusal) {
         recorder.badResponse(refusal, call.upstream());
         call.fail(Failure.BAD_ANSWER);
     }
 
     /** A second response follows this one on a reused connection, so this one may belong to an earlier request. */
-    void onSurplus() {
+    public void onSurplus() {
         call.fail(Failure.BAD_ANSWER);
     }
 }

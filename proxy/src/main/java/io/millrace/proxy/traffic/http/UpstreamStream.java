@@ -13,7 +13,7 @@ import io.netty.buffer.ByteBuf;
  *
  * <p>Threading: the connection's worker.
  */
-interface UpstreamStream {
+public interface UpstreamStream {
 
     Endpoint endpoint();
 

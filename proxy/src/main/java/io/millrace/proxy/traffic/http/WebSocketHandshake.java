@@ -13,16 +13,16 @@ import java.util.Base64;
  *
  * <p>Threading: any. Spec: RFC 6455 section 4.2.2, RFC 8441 section 5.
  */
-final class WebSocketHandshake {
+public final class WebSocketHandshake {
 
-    static final byte[] KEY = FieldLines.ascii("sec-websocket-key");
+    public static final byte[] KEY = FieldLines.ascii("sec-websocket-key");
 
     private static final String MAGIC = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
     private WebSocketHandshake() {}
 
     /** The Sec-WebSocket-Accept that answers a request for a WebSocket; null when {@code head} is none. */
-    static byte[] acceptOrNull(RequestHead head) {
+    public static byte[] acceptOrNull(RequestHead head) {
         if (!head.upgradeRequested() || head.method() != Method.GET || head.hasBody()) {
             return null;
         }

@@ -15,7 +15,7 @@ import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
-import io.millrace.proxy.traffic.http.LingeringClose;
+import io.millrace.proxy.traffic.http.downstream.LingeringClose;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.List;

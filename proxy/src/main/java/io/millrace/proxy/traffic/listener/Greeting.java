@@ -5,7 +5,7 @@ import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.millrace.proxy.net.tls.hello.ClientHelloReader;
 import io.millrace.proxy.net.tls.hello.HelloOutcome;
 import io.millrace.proxy.net.tls.hello.HelloRefusal;
-import io.millrace.proxy.traffic.http.LastWords;
+import io.millrace.proxy.traffic.http.downstream.LastWords;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 

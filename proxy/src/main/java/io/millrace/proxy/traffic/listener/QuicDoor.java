@@ -9,7 +9,7 @@ import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
-import io.millrace.proxy.traffic.http.Http3Downstream;
+import io.millrace.proxy.traffic.http.downstream.Http3Downstream;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.NullMarked;

@@ -16,6 +16,8 @@ import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.traffic.http.downstream.Http1Downstream;
+import io.millrace.proxy.traffic.http.upstream.HttpUpstreams;
 import io.millrace.proxy.traffic.policy.BodySink;
 import io.millrace.proxy.traffic.policy.BodySource;
 import io.millrace.proxy.traffic.policy.BodyTransform;

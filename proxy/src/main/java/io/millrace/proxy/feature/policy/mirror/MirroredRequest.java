@@ -69,7 +69,7 @@ final class MirroredRequest extends InternalStream implements RequestBodyStage, 
         super(request);
         this.worker = request.worker();
         this.mirror = mirror;
-        this.sender = exchange.backend().sender;
+        this.sender = exchange.sender();
         this.body = hasBody ? Body.ARRIVING : Body.SENT;
     }
 

@@ -7,7 +7,7 @@ import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
-import io.millrace.proxy.traffic.http.LastWords;
+import io.millrace.proxy.traffic.http.downstream.LastWords;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

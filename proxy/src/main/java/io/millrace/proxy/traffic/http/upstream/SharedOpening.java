@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.ConnectFailure;
@@ -10,6 +10,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.http.UpstreamConnection;
 
 /**
  * The opening of one connection to be shared, for all exchanges that wait for it: from the connect to the endpoint's SETTINGS.

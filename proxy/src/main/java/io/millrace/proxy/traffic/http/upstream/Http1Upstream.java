@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -11,6 +11,14 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.http.BackendCall;
+import io.millrace.proxy.traffic.http.BodyReader;
+import io.millrace.proxy.traffic.http.BodyWriter;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.Outgoing;
+import io.millrace.proxy.traffic.http.PrivateUpstream;
+import io.millrace.proxy.traffic.http.UpstreamConnection;
+import io.millrace.proxy.traffic.http.UpstreamStream;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.Progress;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import java.util.concurrent.TimeUnit;
 

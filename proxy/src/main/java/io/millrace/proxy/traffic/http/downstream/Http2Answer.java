@@ -1,8 +1,10 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.traffic.h2.FieldEncoder;
 import io.millrace.proxy.traffic.h2.Http2Stream;
 import io.millrace.proxy.traffic.h2.ResponseStream;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.FieldLines;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
 

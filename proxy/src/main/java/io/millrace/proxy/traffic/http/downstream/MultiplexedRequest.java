@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Deadline;
@@ -17,6 +17,14 @@ import io.millrace.proxy.traffic.h2.RequestText;
 import io.millrace.proxy.traffic.h2.ResponseStream;
 import io.millrace.proxy.traffic.h2.TrailerText;
 import io.millrace.proxy.traffic.h2.TunnelSocket;
+import io.millrace.proxy.traffic.http.DownstreamStream;
+import io.millrace.proxy.traffic.http.Exchange;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.FieldLines;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.PrivateUpstreams;
+import io.millrace.proxy.traffic.http.RequestSender;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -73,7 +81,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     private final MultiplexedDownstream connection;
     private final ResponseStream stream;
     private final Exchange exchange;
-    private final BackendCall call;
+    private final RequestSender sender;
     private final BodyClock bodyClock = new BodyClock();
     private final Deadline deadline = new ClientDeadline();
 
@@ -109,7 +117,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         this.http = connection.http;
         this.worker = http.worker();
         this.exchange = new Exchange(http, this, connection.counters);
-        this.call = exchange.backend();
+        this.sender = exchange.sender();
     }
 
     /** Makes ready for the next request. */
@@ -288,10 +296,10 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             return;
         }
         bodyClock.received(bytes);
-        if (held == null && !tunnelled && call.sender.wantsRequestData()) {
+        if (held == null && !tunnelled && sender.wantsRequestData()) {
             startBodyClock();
             flushAtTurnEnd();
-            call.sender.requestData(in, bytes);
+            sender.requestData(in, bytes);
             stream.consumed(bytes);
         } else {
             hold(in, bytes);
@@ -355,23 +363,23 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         if (tunnelled) {
             return;
         }
-        while (held != null && call.sender.wantsRequestData()) {
+        while (held != null && sender.wantsRequestData()) {
             bodyClock.unblock(clientNanos());
             ByteBuf all = held;
             held = null;
             int bytes = all.readableBytes();
             try {
-                call.sender.requestData(all, bytes);
+                sender.requestData(all, bytes);
             } finally {
                 all.release();
             }
             stream.consumed(bytes);
         }
-        if (ended && !complete && held == null && call.sender.takesRequestEnd()) {
+        if (ended && !complete && held == null && sender.takesRequestEnd()) {
             complete = true;
             byte[] lines = trailers;
             trailers = null;
-            call.sender.requestEnd(lines, lines == null ? 0 : lines.length);
+            sender.requestEnd(lines, lines == null ? 0 : lines.length);
         }
     }
 
@@ -385,13 +393,13 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     /** The turn in which something was handed on is over. */
     void flushRequest() {
         flushDue = false;
-        call.sender.flushRequest();
+        sender.flushRequest();
     }
 
     @Override
     public void resumeRequest() {
         handOn();
-        call.sender.flushRequest();
+        sender.flushRequest();
     }
 
     @Override
@@ -441,7 +449,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public int pieceBytes() {
-        int most = Math.min(StreamedBody.MAX_PIECE_BYTES, settings.bufferBytes());
+        int most = Math.min(DownstreamStream.super.pieceBytes(), settings.bufferBytes());
         return Math.min(most, Math.max(MIN_PIECE_BYTES, stream.sendWindowBytes()));
     }
 
@@ -550,7 +558,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     }
 
     void disconnectFrom(Predicate<Endpoint> down) {
-        call.disconnectFrom(down, relay);
+        exchange.backend().disconnectFrom(down, relay);
     }
 
     private void tunnelEnded() {
@@ -694,7 +702,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     }
 
     private void checkBodyClock() {
-        long leftNanos = call.exemptFromBodyRate()
+        long leftNanos = exchange.backend().exemptFromBodyRate()
                 ? settings.requestBodyNanos()
                 : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
         if (leftNanos > 0) {

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.backend.upstream.EndpointUser;
 import io.millrace.proxy.net.loop.ConnectionOwner;
@@ -13,6 +13,11 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.wire.Refusal;
 import java.util.Locale;
 import java.util.function.Supplier;

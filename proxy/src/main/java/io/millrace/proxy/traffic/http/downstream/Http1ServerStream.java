@@ -1,10 +1,21 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.http.BodyReader;
+import io.millrace.proxy.traffic.http.BodyWriter;
+import io.millrace.proxy.traffic.http.DownstreamStream;
+import io.millrace.proxy.traffic.http.Exchange;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.Outgoing;
+import io.millrace.proxy.traffic.http.PrivateUpstreams;
+import io.millrace.proxy.traffic.http.RequestSender;
+import io.millrace.proxy.traffic.http.ResponseHeadWriter;
 import io.millrace.proxy.traffic.http.ResponseHeadWriter.Persistence;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -33,7 +44,7 @@ final class Http1ServerStream implements DownstreamStream {
     private final Http1Downstream connection;
     private final Worker worker;
     private final TcpSocket socket;
-    private final BackendCall call;
+    private final RequestSender sender;
     private final BodyWriter answer;
     private final BodyClock bodyClock = new BodyClock();
 
@@ -53,7 +64,7 @@ final class Http1ServerStream implements DownstreamStream {
         this.out = new Outgoing(socket, worker.spareBuffers());
         this.answer = new BodyWriter(out);
         this.exchange = new Exchange(connection.http, this, connection.counters);
-        this.call = exchange.backend();
+        this.sender = exchange.sender();
     }
 
     /** Ownership: takes {@code head}. */
@@ -114,7 +125,7 @@ final class Http1ServerStream implements DownstreamStream {
     void spliceBody() {
         boolean large = connection.inExchange() && body.remaining() >= HttpWorker.SPLICED_BYTES;
         if (large && socket.moreMayFollow()) {
-            call.sender.spliceRequest(socket, body.remaining());
+            sender.spliceRequest(socket, body.remaining());
         }
     }
 
@@ -123,7 +134,7 @@ final class Http1ServerStream implements DownstreamStream {
         if (body.complete()) {
             return false;
         }
-        if (!call.sender.wantsRequestData()) {
+        if (!sender.wantsRequestData()) {
             bodyClock.block(clientNanos());
             return false;
         }
@@ -132,7 +143,7 @@ final class Http1ServerStream implements DownstreamStream {
         if (bytes > 0) {
             startBodyClock();
             bodyClock.received(bytes);
-            call.sender.requestData(in, bytes);
+            sender.requestData(in, bytes);
             body.taken(bytes);
             if (!connection.inExchange()) {
                 return true;
@@ -144,7 +155,7 @@ final class Http1ServerStream implements DownstreamStream {
             return false;
         }
         if (body.complete()) {
-            call.sender.requestEnd(body.trailersOrNull(), body.trailersLength());
+            sender.requestEnd(body.trailersOrNull(), body.trailersLength());
         }
         return true;
     }
@@ -177,15 +188,15 @@ final class Http1ServerStream implements DownstreamStream {
         bodyClock.unblock(clientNanos());
         bodyClock.received(bytes);
         body.passed(bytes);
-        call.sender.requestSpliced(bytes);
+        sender.requestSpliced(bytes);
         if (body.complete()) {
-            call.sender.requestEnd(null, 0);
+            sender.requestEnd(null, 0);
         }
     }
 
     void onTurnEnd() {
-        call.sender.flushRequest();
-        if (socket.splicing() && call.sender.requestBlocked()) {
+        sender.flushRequest();
+        if (socket.splicing() && sender.requestBlocked()) {
             bodyClock.block(clientNanos());
         }
     }
@@ -193,7 +204,7 @@ final class Http1ServerStream implements DownstreamStream {
     /** Whether reading has to stop, because the backend takes no more of the body. The body's clock stops then. */
     boolean tryBlock() {
         boolean inBody = connection.inExchange() && !body.complete() && !socket.splicing();
-        if (inBody && call.sender.requestBlocked() && !call.sender.wantsRequestData()) {
+        if (inBody && sender.requestBlocked() && !sender.wantsRequestData()) {
             bodyClock.block(clientNanos());
             return true;
         }
@@ -280,7 +291,7 @@ final class Http1ServerStream implements DownstreamStream {
 
     @Override
     public int pieceBytes() {
-        return Math.min(StreamedBody.MAX_PIECE_BYTES, connection.settings.bufferBytes());
+        return Math.min(DownstreamStream.super.pieceBytes(), connection.settings.bufferBytes());
     }
 
     @Override
@@ -358,7 +369,7 @@ final class Http1ServerStream implements DownstreamStream {
             return;
         }
         HttpSettings settings = connection.settings;
-        long leftNanos = call.exemptFromBodyRate()
+        long leftNanos = exchange.backend().exemptFromBodyRate()
                 ? settings.requestBodyNanos()
                 : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
         if (leftNanos > 0) {

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -18,6 +18,11 @@ import io.millrace.proxy.traffic.h2.Http2Connection;
 import io.millrace.proxy.traffic.h2.Http2Limits;
 import io.millrace.proxy.traffic.h2.Http2Owner;
 import io.millrace.proxy.traffic.h2.Http2Stream;
+import io.millrace.proxy.traffic.http.BackendCall;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.PrivateUpstream;
+import io.millrace.proxy.traffic.http.UpstreamConnection;
+import io.millrace.proxy.traffic.http.UpstreamStream;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,8 @@ import io.millrace.proxy.net.socket.MemorySocket;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.TestTransport;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.UpstreamConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

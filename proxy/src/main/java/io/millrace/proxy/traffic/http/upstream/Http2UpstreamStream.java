@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -10,6 +10,12 @@ import io.millrace.proxy.traffic.h2.Http2Stream;
 import io.millrace.proxy.traffic.h2.ResponseText;
 import io.millrace.proxy.traffic.h2.TrailerText;
 import io.millrace.proxy.traffic.h2.TunnelSocket;
+import io.millrace.proxy.traffic.http.BackendCall;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.PrivateUpstream;
+import io.millrace.proxy.traffic.http.UpstreamStream;
+import io.millrace.proxy.traffic.http.WebSocketHandshake;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.Progress;

@@ -1,5 +1,8 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
+import io.millrace.proxy.traffic.http.BodyReader;
+import io.millrace.proxy.traffic.http.FieldLines;
+import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.ConnectionStatus;
@@ -16,6 +16,10 @@ import io.millrace.proxy.traffic.h2.ResponseStream;
 import io.millrace.proxy.traffic.h3.Http3Connection;
 import io.millrace.proxy.traffic.h3.Http3Limits;
 import io.millrace.proxy.traffic.h3.Http3Owner;
+import io.millrace.proxy.traffic.http.Http2Settings;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

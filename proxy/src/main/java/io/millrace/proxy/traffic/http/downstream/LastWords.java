@@ -1,7 +1,8 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.http.HttpDate;
 import io.millrace.proxy.traffic.wire.ReasonPhrases;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.traffic.wire.KeepAliveHeader;
 import io.millrace.proxy.traffic.wire.ResponseHead;

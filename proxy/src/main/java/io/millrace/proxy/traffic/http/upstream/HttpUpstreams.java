@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -7,6 +7,8 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.net.tls.Alpn;
 import io.millrace.proxy.net.tls.TlsSocket;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.UpstreamConnection;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

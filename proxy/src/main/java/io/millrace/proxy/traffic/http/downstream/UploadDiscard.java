@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.net.loop.Allowance;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,7 +1,9 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.traffic.http.FieldLines;
+import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.Unpooled;
@@ -18,7 +20,7 @@ class KeepAliveLimitsTest {
     private void respond(String headers) {
         ResponseHead head = new ResponseHead(HttpWorker.responseRules());
         byte[] text = FieldLines.ascii("HTTP/1.1 200 OK\r\n" + headers + "\r\n\r\n");
-        assertThat(HeadFeed.feed(head, Unpooled.wrappedBuffer(text))).isEqualTo(Progress.COMPLETE);
+        head.feed(text, 0, text.length); assertThat(head.advance()).isEqualTo(Progress.COMPLETE);
         limits.onResponse(head);
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.ConnectionStatus;
@@ -16,6 +16,9 @@ import io.millrace.proxy.traffic.h2.Http2Connection;
 import io.millrace.proxy.traffic.h2.Http2Limits;
 import io.millrace.proxy.traffic.h2.Http2Owner;
 import io.millrace.proxy.traffic.h2.Http2Stream;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,8 +1,11 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.h2.FieldEncoder;
 import io.millrace.proxy.traffic.h2.Http2Stream;
+import io.millrace.proxy.traffic.http.BackendCall;
+import io.millrace.proxy.traffic.http.FieldLines;
+import io.millrace.proxy.traffic.http.WebSocketHandshake;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.RequestHead;

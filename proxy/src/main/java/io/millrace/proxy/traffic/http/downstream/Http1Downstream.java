@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -12,6 +12,12 @@ import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.http.Exchange;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.FieldLines;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
@@ -253,7 +259,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         }
         if (pending != null) {
             consumePending();
-            exchange.backend().sender.flushRequest();
+            exchange.sender().flushRequest();
         } else {
             stream.unblock();
             resumeReading();

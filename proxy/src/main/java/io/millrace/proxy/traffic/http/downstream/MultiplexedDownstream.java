@@ -1,4 +1,4 @@
-package io.millrace.proxy.traffic.http;
+package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.ConnectionOwner;
@@ -6,6 +6,10 @@ import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.socket.Carrier;
+import io.millrace.proxy.traffic.http.Http2Settings;
+import io.millrace.proxy.traffic.http.HttpCounters;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.wire.HeadRules;
 import java.util.ArrayList;
 import java.util.List;
