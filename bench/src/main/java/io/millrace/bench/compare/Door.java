@@ -28,7 +28,9 @@ enum Door {
     HTTP3,
     TCP_CHECKS,
     HTTP_CHECKS,
-    SITES;
+    SITES,
+    API,
+    SCRAPE;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
@@ -38,7 +40,9 @@ enum Door {
         HTTP3("production-"),
         TCP_CHECKS("checks-"),
         HTTP_CHECKS("checks-"),
-        SITES("sites-");
+        SITES("sites-"),
+        API("api-"),
+        SCRAPE("scrape-");
 
         private final String templatePrefix;
 
@@ -61,6 +65,8 @@ enum Door {
             case TCP_CHECKS -> Group.TCP_CHECKS;
             case HTTP_CHECKS -> Group.HTTP_CHECKS;
             case SITES -> Group.SITES;
+            case API -> Group.API;
+            case SCRAPE -> Group.SCRAPE;
         };
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 record Fleet(int size) {
     static final Fleet CHECKED = new Fleet(4000);
     static final Fleet SITES = new Fleet(1000);
+    static final Fleet SCRAPED = new Fleet(5000);
 
     private static final int PER_BLOCK = 250;
     private static final Pattern STATUS = Pattern.compile("accepts handled requests\\s+(\\d+) \\d+ (\\d+)");
@@ -28,7 +29,8 @@ record Fleet(int size) {
         return switch (group) {
             case TCP_CHECKS, HTTP_CHECKS -> CHECKED;
             case SITES -> SITES;
-            case MINIMAL, PRODUCTION, CONTENT, HTTP3 -> new Fleet(0);
+            case SCRAPE -> SCRAPED;
+            case MINIMAL, PRODUCTION, CONTENT, HTTP3, API -> new Fleet(0);
         };
     }
 
@@ -43,7 +45,11 @@ record Fleet(int size) {
     /** The words of a template that differ from endpoint to endpoint. */
     List<Map<String, String>> words() {
         return IntStream.range(0, size)
-                .mapToObj(index -> Map.of("N", Integer.toString(index), "ADDRESS", address(index), "HOST", host(index)))
+                .mapToObj(index -> Map.of(
+                        "N", Integer.toString(index),
+                        "ADDRESS", address(index),
+                        "HOST", host(index),
+                        "IF_NEW_BLOCK", Template.onlyIf(index % PER_BLOCK == 0)))
                 .toList();
     }
 

@@ -216,9 +216,9 @@ final class Lab implements AutoCloseable {
 
     private int backendPort(Door.Group group) {
         return switch (group) {
-            case MINIMAL, CONTENT -> backendPort();
+            case MINIMAL, CONTENT, API -> backendPort();
             case PRODUCTION, HTTP3 -> productionPort();
-            case TCP_CHECKS, HTTP_CHECKS, SITES -> firstPort + FLEET_OFFSET;
+            case TCP_CHECKS, HTTP_CHECKS, SITES, SCRAPE -> firstPort + FLEET_OFFSET;
         };
     }
 
@@ -250,7 +250,7 @@ final class Lab implements AutoCloseable {
         return launch(name, proxyCore, command, environment, ports(name, doors));
     }
 
-    private Server launch(
+    Server launch(
             String name, int core, List<String> command, Map<String, String> environment, Map<Door, Integer> ports) {
         ports.values().forEach(port -> Ports.awaitFree(port, name, LEAVE_MILLIS));
         ProcessBuilder builder = new ProcessBuilder(Commands.pinned(core, command));

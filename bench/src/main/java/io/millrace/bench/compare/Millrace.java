@@ -62,7 +62,8 @@ record Millrace(String name, Path tree, String java, String flags, String transp
                 Door.PRODUCTION_TLS,
                 Door.TCP_CHECKS,
                 Door.HTTP_CHECKS,
-                Door.SITES);
+                Door.SITES,
+                Door.SCRAPE);
         if (hasPolicies()) {
             doors.add(Door.POLICIES);
         }
@@ -71,6 +72,9 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         }
         if (Files.exists(tree.resolve("docs/traffic/HTTP3.md"))) {
             doors.add(Door.HTTP3);
+        }
+        if (Files.exists(tree.resolve("proxy/src/main/java/io/millrace/proxy/feature/policy/auth/JwtAuth.java"))) {
+            doors.add(Door.API);
         }
         return doors;
     }

@@ -32,7 +32,7 @@ record Peer(String name, Kind kind, String program) implements Contender {
 
     @Override
     public Set<Door> doors() {
-        Set<Door> doors = EnumSet.allOf(Door.class);
+        Set<Door> doors = EnumSet.complementOf(EnumSet.of(Door.API, Door.SCRAPE));
         doors.removeIf(door -> switch (kind) {
             case HAPROXY -> door.group() == Door.Group.CONTENT;
             case NGINX -> door == Door.TCP_CHECKS || door == Door.HTTP_CHECKS;

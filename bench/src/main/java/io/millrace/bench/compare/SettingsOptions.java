@@ -24,7 +24,7 @@ final class SettingsOptions {
     @Option(names = "--idle-connections", description = "Connections of the study of idle ones.")
     private int idleConnections = 9000;
 
-    @Option(names = "--pause-seconds", description = "Length of the run that counts pauses.")
+    @Option(names = "--pause-seconds", description = "Length of a run of the studies pauses and endpoints.")
     private int pauseSeconds = 60;
 
     @Option(names = "--logs", description = "Whether every proxy writes an access log: ${COMPLETION-CANDIDATES}.")

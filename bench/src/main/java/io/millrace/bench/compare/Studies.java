@@ -63,6 +63,8 @@ final class Studies {
             new ChecksStudy("checks-tcp", "4,000 TCP health checks every 2 s", Door.TCP_CHECKS),
             new ChecksStudy("checks-http", "4,000 HTTP health checks every 2 s", Door.HTTP_CHECKS),
             new ManySitesStudy("many-sites", "1,000 sites, start and memory"),
+            new ScrapeStudy("endpoints", "5,000 checked endpoints, memory and scrapes", Door.SCRAPE),
+            new ApiStudy("api", "cached token and cluster rate limit", Door.API),
             new FirstByte("start", "start to first byte"),
             new WarmUpStudy("warm-up", "start to full speed, HTTP/2 over TLS", PRODUCTION_H2),
             new Pauses("pauses", "pauses at 20,000 req/s"));

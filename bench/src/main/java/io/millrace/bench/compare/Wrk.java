@@ -16,12 +16,13 @@ record Wrk(int core) {
     /** More than any answer takes; wrk counts an error after 2 s otherwise, which 10 MB on a busy machine may take. */
     private static final String TIMEOUT = "15s";
 
-    Load run(int port, String path, boolean close, int connections, int seconds) {
+    Load run(int port, String path, boolean close, int connections, int seconds, String... options) {
         List<String> command =
                 new ArrayList<>(List.of("wrk", "-t1", "-c" + connections, "-d" + seconds + "s", "--timeout", TIMEOUT));
         if (close) {
             command.addAll(List.of("-H", "Connection: close"));
         }
+        command.addAll(List.of(options));
         command.add("http://127.0.0.1:" + port + path);
         return parse(Commands.output(seconds + 30L, Commands.pinned(core, command)));
     }

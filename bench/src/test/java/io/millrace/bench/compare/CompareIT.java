@@ -68,7 +68,7 @@ class CompareIT {
     }
 
     @Test
-    void checksArriveAndEverySiteIsServed(@TempDir Path directory) {
+    void checksArriveAndEverySiteEndpointAndTokenWorks(@TempDir Path directory) {
         StringWriter output = new StringWriter();
         Path results = directory.resolve("runs.jsonl");
 
@@ -77,7 +77,8 @@ class CompareIT {
                 new PrintWriter(output, true),
                 "--tree=..",
                 "--results=" + results,
-                "--studies=checks-tcp,checks-http,many-sites",
+                "--studies=checks-tcp,checks-http,many-sites,endpoints,api",
+                "--pause-seconds=10",
                 "--port=19400",
                 "--rounds=1",
                 "--seconds=2",
@@ -85,6 +86,7 @@ class CompareIT {
 
         assertThat(exit).as(output.toString()).isZero();
         List<Run> runs = new ResultFile(results).read();
+        assertThat(runs).extracting(Run::study).contains("many-sites", "endpoints", "api");
         assertThat(runs)
                 .allSatisfy(run -> assertThat(run.errors()).as(run.toString()).isEmpty());
         assertThat(runs)
