@@ -1,7 +1,7 @@
 package io.millrace.bench.cluster;
 
-import io.millrace.bench.compare.CpuTime;
-import io.millrace.bench.compare.Proc;
+import io.millrace.bench.compare.host.CpuTime;
+import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,6 +9,8 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import io.millrace.bench.compare.host.CpuTime;
+import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.Jvm;
+import io.millrace.bench.compare.host.Machine;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

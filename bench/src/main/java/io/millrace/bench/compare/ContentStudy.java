@@ -1,5 +1,9 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.BrowserRequest;
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Commands;
+import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CannotCompare;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

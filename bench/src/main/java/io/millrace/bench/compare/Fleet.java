@@ -1,5 +1,9 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.Template;
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Commands;
+import io.millrace.bench.compare.host.Proc;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;

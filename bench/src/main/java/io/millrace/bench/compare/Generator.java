@@ -3,6 +3,8 @@ package io.millrace.bench.compare;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Commands;
 import io.millrace.bench.load.LoadMain;
 import java.util.ArrayList;
 import java.util.EnumMap;

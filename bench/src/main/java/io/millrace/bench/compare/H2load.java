@@ -1,5 +1,8 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.BrowserRequest;
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Commands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.BrowserRequest;
 import org.jspecify.annotations.NullMarked;
 
 /** Requests per CPU second under the production workload over HTTP/3, with the connections and streams of HTTP/2. */

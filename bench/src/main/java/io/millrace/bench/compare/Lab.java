@@ -1,5 +1,12 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.OrdersJson;
+import io.millrace.bench.compare.fixture.ServerCertificate;
+import io.millrace.bench.compare.fixture.Template;
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Commands;
+import io.millrace.bench.compare.host.Jvm;
+import io.millrace.bench.compare.host.Ports;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

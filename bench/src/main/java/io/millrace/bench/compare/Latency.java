@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CpuTime;
+import io.millrace.bench.compare.host.Proc;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CpuTime;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.StalledBackend;
+import io.millrace.bench.compare.host.LiveHeap;
+import io.millrace.bench.compare.host.Proc;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

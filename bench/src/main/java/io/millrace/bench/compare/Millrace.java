@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.Template;
+import io.millrace.bench.compare.host.Commands;
 import io.millrace.proxy.net.loop.Transport;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CpuTime;
+import io.millrace.bench.compare.host.PauseLog;
+import io.millrace.bench.compare.host.Proc;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.fixture.BrowserRequest;
+import io.millrace.bench.compare.host.CannotCompare;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntPredicate;

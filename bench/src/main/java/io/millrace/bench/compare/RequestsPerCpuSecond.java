@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CpuTime;
+import io.millrace.bench.compare.host.Proc;
 import java.util.List;
 
 /** How many requests a proxy does with a second of its processor's time, under some load. */

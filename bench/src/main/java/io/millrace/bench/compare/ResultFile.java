@@ -2,6 +2,7 @@ package io.millrace.bench.compare;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.bench.compare.host.CannotCompare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Commands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,6 +7,6 @@
  * io.millrace.bench.compare.Contender} knows how one proxy is started, a {@link io.millrace.bench.compare.Server} is one that runs. Load comes
  * from {@code wrk} and from the load generator of this module, each in a process of its own.
  *
- * <p>Threading: the main thread does everything; only {@link io.millrace.bench.compare.StalledBackend} has threads of its own.
+ * <p>Threading: the main thread does everything; only {@link io.millrace.bench.compare.fixture.StalledBackend} has threads of its own.
  */
 package io.millrace.bench.compare;

@@ -2,6 +2,8 @@ package io.millrace.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bench.compare.fixture.Template;
+import io.millrace.bench.compare.host.CpuTime;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,9 @@ package io.millrace.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.bench.compare.fixture.Template;
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.Machine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,6 +3,7 @@ package io.millrace.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.millrace.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.bench.compare.fixture.OrdersJson;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

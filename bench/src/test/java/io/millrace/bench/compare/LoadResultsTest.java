@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.host.CpuTime;
+import io.millrace.bench.compare.host.LiveHeap;
+import io.millrace.bench.compare.host.PauseLog;
 import org.junit.jupiter.api.Test;
 
 class LoadResultsTest {

@@ -3,6 +3,8 @@ package io.millrace.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.bench.compare.fixture.BrowserRequest;
+import io.millrace.bench.compare.host.CannotCompare;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static io.millrace.bench.compare.Contender.Side.PEER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.millrace.bench.compare.host.Machine;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,16 +1,16 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The pauses of a JVM, out of its log of safepoints. */
-record PauseLog(int pauses, int longPauses, long longestNanos, long totalNanos) {
+public record PauseLog(int pauses, int longPauses, long longestNanos, long totalNanos) {
     private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final Pattern PAUSE = Pattern.compile("^\\[([0-9.]+)s\\].*Safepoint \".*Total: *(\\d+) ns");
 
     /** Counts what happened from an instant on, in seconds since the start of the JVM. */
-    static PauseLog parse(String log, double fromSeconds) {
+    public static PauseLog parse(String log, double fromSeconds) {
         PauseLog all = new PauseLog(0, 0, 0, 0);
         for (String line : log.lines().toList()) {
             Matcher pause = PAUSE.matcher(line);

@@ -1,4 +1,4 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,13 +13,13 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Why: it is asked by listening, not by connecting. A connection that goes out from a port takes it as well, and nobody answers there.
  */
-final class Ports {
+public final class Ports {
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Ports() {}
 
     /** Waits until a port is free. Errors: {@link CannotCompare} says who has it when the time is over. */
-    static void awaitFree(int port, String user, long millis) {
+    public static void awaitFree(int port, String user, long millis) {
         long startNanos = System.nanoTime();
         while (!isFree(port)) {
             if (System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(millis)) {
@@ -53,7 +53,7 @@ final class Ports {
     }
 
     /** A listener that holds a port for itself. Errors: {@link UncheckedIOException} when it was taken meanwhile. */
-    static ServerSocket hold(int port) {
+    public static ServerSocket hold(int port) {
         try {
             ServerSocket socket = new ServerSocket();
             socket.bind(new InetSocketAddress("127.0.0.1", port), 1);

@@ -1,4 +1,4 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Other programs, run to their end. */
-final class Commands {
+public final class Commands {
     private Commands() {}
 
     /** The command pinned to one processor. */
-    static List<String> pinned(int core, List<String> command) {
+    public static List<String> pinned(int core, List<String> command) {
         List<String> pinned = new ArrayList<>(List.of("taskset", "-c", Integer.toString(core)));
         pinned.addAll(command);
         return pinned;
     }
 
     /** What a command wrote to its standard output. Errors: {@link CannotCompare} with its output when it fails or overruns its time. */
-    static String output(long seconds, List<String> command) {
+    public static String output(long seconds, List<String> command) {
         return output(seconds, null, command);
     }
 
@@ -48,7 +48,7 @@ final class Commands {
     }
 
     /** The first line of what a command writes in that folder, or {@code otherwise} when it cannot be run. */
-    static String firstLine(Path directory, String otherwise, String... command) {
+    public static String firstLine(Path directory, String otherwise, String... command) {
         try {
             return output(10, directory, Arrays.asList(command))
                     .lines()

@@ -1,4 +1,4 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +44,7 @@ public final class Proc {
     }
 
     /** Processor time that everything on the machine has used so far. */
-    static double machineSeconds() {
+    public static double machineSeconds() {
         return busySeconds(read("/proc/stat"), "cpu");
     }
 
@@ -70,7 +70,7 @@ public final class Proc {
     }
 
     /** The resident memory of the largest among a process and its children: a forked worker shares its parent's pages. */
-    static long largestResidentBytes(long pid) {
+    public static long largestResidentBytes(long pid) {
         return tree(pid)
                 .map(each -> residentBytes(read("/proc/" + each + "/status")))
                 .max()
@@ -87,7 +87,7 @@ public final class Proc {
     }
 
     /** The whole of a small file, empty when it is not there or no more. */
-    static String read(String file) {
+    public static String read(String file) {
         try {
             return Files.readString(Path.of(file));
         } catch (IOException gone) {

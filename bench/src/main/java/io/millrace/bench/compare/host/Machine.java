@@ -1,10 +1,10 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 /** The machine that something was measured on. */
-record Machine(String processor, int processors, String kernel, long memoryMebibytes) {
+public record Machine(String processor, int processors, String kernel, long memoryMebibytes) {
 
     /** This one. */
-    static Machine here() {
+    public static Machine here() {
         return new Machine(
                 field(Proc.read("/proc/cpuinfo"), "model name", System.getProperty("os.arch")),
                 (int) Proc.read("/proc/cpuinfo")
@@ -27,7 +27,7 @@ record Machine(String processor, int processors, String kernel, long memoryMebib
     }
 
     /** How many tasks wanted a processor in the last minute. */
-    static double loadAverage() {
+    public static double loadAverage() {
         return Double.parseDouble(Proc.read("/proc/loadavg").split(" ")[0]);
     }
 

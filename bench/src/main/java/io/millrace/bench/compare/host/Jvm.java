@@ -1,11 +1,11 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The java command and the flags with which a process runs: for the record, and so that the Java peers can run with those of Millrace. */
-record Jvm(Path java, List<String> flags) {
+public record Jvm(Path java, List<String> flags) {
 
     /** Flags that belong to one class path, or write to one file. */
     private static final List<String> OF_ONE_PROGRAM = List.of(
@@ -17,7 +17,7 @@ record Jvm(Path java, List<String> flags) {
             "-Xlog");
 
     /** As a running process shows it. */
-    static Jvm of(long pid) {
+    public static Jvm of(long pid) {
         return new Jvm(Proc.program(pid), flags(List.of(Proc.commandLine(pid))));
     }
 
@@ -34,14 +34,14 @@ record Jvm(Path java, List<String> flags) {
     }
 
     /** The flags that another program can run with as well. */
-    List<String> flagsForOthers() {
+    public List<String> flagsForOthers() {
         return flags.stream()
                 .filter(flag -> OF_ONE_PROGRAM.stream().noneMatch(flag::startsWith))
                 .toList();
     }
 
     /** The version of this Java as its {@code release} file says, or "unknown". */
-    String version() {
+    public String version() {
         return Proc.read(java.resolve("../../release").normalize().toString())
                 .lines()
                 .filter(line -> line.startsWith("JAVA_VERSION="))

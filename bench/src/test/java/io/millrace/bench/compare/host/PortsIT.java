@@ -1,8 +1,9 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.bench.compare.fixture.StalledBackend;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

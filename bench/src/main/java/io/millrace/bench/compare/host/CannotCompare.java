@@ -1,10 +1,10 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 /** A reason why nothing can be measured, in words for the user: something is missing, or does not start. */
-final class CannotCompare extends RuntimeException {
+public final class CannotCompare extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    CannotCompare(String message) {
+    public CannotCompare(String message) {
         super(message);
     }
 }

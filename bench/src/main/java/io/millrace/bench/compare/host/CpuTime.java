@@ -1,4 +1,4 @@
-package io.millrace.bench.compare;
+package io.millrace.bench.compare.host;
 
 /** Processor time that a process and its children have used. */
 public record CpuTime(double userSeconds, double systemSeconds) {
@@ -11,7 +11,7 @@ public record CpuTime(double userSeconds, double systemSeconds) {
         return new CpuTime(userSeconds + other.userSeconds, systemSeconds + other.systemSeconds);
     }
 
-    CpuTime minus(CpuTime earlier) {
+    public CpuTime minus(CpuTime earlier) {
         return new CpuTime(userSeconds - earlier.userSeconds, systemSeconds - earlier.systemSeconds);
     }
 }
