@@ -127,7 +127,6 @@ class CompareCommandTest {
         assertThat(Peer.HAPROXY.has(Door.TCP_BULK)).isTrue();
         assertThat(JavaPeer.UNDERTOW.has(Door.HTTP_BULK)).isTrue();
         assertThat(JavaPeer.UNDERTOW.has(Door.TCP_BULK)).isFalse();
-        assertThat(JavaPeer.UNDERTOW.version()).startsWith("undertow-core 2.");
     }
 
     private int execute(String... args) {

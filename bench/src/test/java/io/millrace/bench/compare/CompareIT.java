@@ -64,6 +64,7 @@ class CompareIT {
                 });
         assertThat(out.toString())
                 .contains(Studies.named(STUDIES).stream().map(Study::title).toList());
+        assertThat(JavaPeer.UNDERTOW.version()).startsWith("undertow-core 2.");
         assertThat(Files.readString(folder.resolve("runs.jsonl.svg"))).endsWith("</svg>\n");
     }
 
