@@ -72,7 +72,7 @@ public record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scope
         return byName.get(new Name(listener.name(), route));
     }
 
-    Tally ofOrNull(String listener, String route) {
+    public Tally ofOrNull(String listener, String route) {
         return byName.get(new Name(listener, route));
     }
 
