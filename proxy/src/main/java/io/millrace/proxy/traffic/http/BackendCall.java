@@ -62,23 +62,17 @@ public final class BackendCall {
     private boolean retriesConnects = true;
     private boolean queues = true;
 
-    BackendCall(
-            HttpWorker http,
-            Exchange exchange,
-            DownstreamStream downstream,
-            Request request,
-            ExchangeRecorder recorder,
-            Responder responder) {
-        this.worker = http.worker();
+    BackendCall(Exchange exchange) {
+        this.worker = exchange.http.worker();
         this.exchange = exchange;
-        this.downstream = downstream;
-        this.request = request;
-        this.recorder = recorder;
+        this.downstream = exchange.downstream;
+        this.request = exchange.request;
+        this.recorder = exchange.recorder;
         this.bond = new Bond(worker);
-        this.search = new Search(http, this, passage, bond);
-        this.sender = new RequestSender(this, exchange, request, recorder, sentBody);
-        this.receiver = new ResponseReceiver(this, exchange, downstream, request, recorder, responder);
-        this.repeats = new Repeats(this, exchange, downstream, request, search);
+        this.search = new Search(this, exchange);
+        this.sender = new RequestSender(this, exchange, sentBody);
+        this.receiver = new ResponseReceiver(this, exchange);
+        this.repeats = new Repeats(this, exchange, search);
     }
 
     Pool pool() {
@@ -111,7 +105,7 @@ public final class BackendCall {
         sentBody.begin();
         long key = readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
-        sender.openStages(downstream);
+        sender.openStages();
         chosen.load(worker).exchangeBegun();
         repeats.begin(chosen);
         search.begin(chosen, key, nowNanos);
@@ -161,22 +155,8 @@ public final class BackendCall {
         return state == State.SEARCHING && search.queued();
     }
 
-    /** When the request arrived. A retry does not change it. */
-    long arrivedNanos() {
-        return exchange.begunNanos();
-    }
-
-    /** Sets the exchange's deadline, for a wait during the search. */
-    void arm(long delayNanos) {
-        exchange.arm(delayNanos);
-    }
-
     Client client() {
         return request.client();
-    }
-
-    int bufferBytes() {
-        return exchange.settings().bufferBytes();
     }
 
     public boolean toHead() {
@@ -201,26 +181,12 @@ public final class BackendCall {
         return request.head().connectionAuth();
     }
 
-    /** Whether the backend connection carries the client's address, and may be kept for its next request. */
-    public boolean keepsForClient() {
-        return pool().config().upstream().transparent() && pool().idlePerWorker() > 0;
-    }
-
-    PrivateUpstreams privateUpstreams() {
-        return downstream.privateUpstreams();
-    }
-
-    /** Ties {@code connection} to this exchange's client connection. */
-    public PrivateUpstream own(UpstreamConnection connection) {
-        return new PrivateUpstream(downstream.privateUpstreams(), connection, !keepsForClient());
-    }
-
-    /** Takes an idle connection to the pool that belongs to this client; null if there is none. */
-    @Nullable
-    PrivateUpstream takePrivateOrNull() {
-        return downstream
-                .privateUpstreams()
-                .take(pool(), logsIn(), downstream.spoken().multiplexed());
+    /** Ties {@code connection} to this client if it carries a login or the client's address; otherwise null. */
+    public @Nullable PrivateUpstream ownOrNull(UpstreamConnection connection, boolean login) {
+        boolean transparent = pool().config().upstream().transparent() && pool().idlePerWorker() > 0;
+        return login || transparent
+                ? new PrivateUpstream(downstream.privateUpstreams(), connection, !transparent)
+                : null;
     }
 
     /** Whether the request asks for an upgrade that only HTTP/1.1 can express. */
@@ -233,20 +199,10 @@ public final class BackendCall {
         return FieldLines.isGrpc(request.head());
     }
 
-    /** A connection is begun. */
-    void onConnecting(Endpoint endpoint, long nowNanos) {
-        recorder.connecting(endpoint, nowNanos);
-    }
-
     /** Who has the request now; null for nobody. */
     @Nullable
     public Endpoint endpointOrNull() {
         return upstream == null ? null : upstream.endpoint();
-    }
-
-    /** It goes on at another endpoint, or over another connection. */
-    void noteRetry() {
-        recorder.course().retried();
     }
 
     public int maxHeadBytes(Endpoint endpoint) {

@@ -29,6 +29,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     private final UpstreamConnection.Factory upstreams;
     private final Worker worker;
     private final BackendCall call;
+    private final Exchange exchange;
     private final Search search;
 
     /** The endpoint that was picked last. */
@@ -44,9 +45,10 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
 
     private boolean idleAllowed;
 
-    ConnectionFinder(HttpWorker http, BackendCall call, Search search) {
-        this.upstreams = http.upstreams;
-        this.worker = http.worker();
+    ConnectionFinder(BackendCall call, Exchange exchange, Search search) {
+        this.upstreams = exchange.http.upstreams;
+        this.worker = call.worker;
+        this.exchange = exchange;
         this.call = call;
         this.search = search;
     }
@@ -119,7 +121,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         if (leftNanos <= 0) {
             call.fail(Failure.UNAVAILABLE);
         } else {
-            call.arm(leftNanos);
+            exchange.arm(leftNanos);
         }
     }
 
@@ -165,7 +167,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     /** Takes an idle transparent connection that an earlier request of this client connection has left. */
     private boolean trySameClient(Endpoint endpoint, boolean anyVersion) {
         boolean http1 = !(negotiatesVersion() && call.speaksGrpc());
-        UpstreamConnection idle = call.privateUpstreams().takeFor(endpoint, http1, anyVersion);
+        UpstreamConnection idle = exchange.downstream.privateUpstreams().takeFor(endpoint, http1, anyVersion);
         if (idle != null) {
             sendOver(idle);
         }
@@ -200,7 +202,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             return;
         }
         awaited = shared;
-        call.arm(leftNanos);
+        exchange.arm(leftNanos);
         if (shared.lacks(connections, shared.exchangesOfEach(streams))) {
             openOneMore(endpoint);
         }
@@ -209,7 +211,8 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
 
     @Override
     public void openOneMore(Endpoint endpoint) {
-        upstreams.openShared(endpoint, pool(), requireNonNull(awaited), call.arrivedNanos(), call.bufferBytes());
+        int bufferBytes = exchange.settings().bufferBytes();
+        upstreams.openShared(endpoint, pool(), requireNonNull(awaited), exchange.begunNanos(), bufferBytes);
     }
 
     void sendOver(UpstreamConnection connection) {
@@ -260,12 +263,12 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             return;
         }
         target = endpoint;
-        call.onConnecting(endpoint, nowNanos);
+        exchange.recorder.connecting(endpoint, nowNanos);
         byte[] header = call.client().requestHeaderOrNull(pool().sendProxy());
         connecting = new Connecting(worker, endpoint, this);
         connecting.onBehalfOf(call.client().address());
         connecting.start(
-                call.bufferBytes(),
+                exchange.settings().bufferBytes(),
                 Math.min(leftNanos, pool().timeouts().connect().toNanos()),
                 anyVersion ? Prelude.ofHttp(header, pool().tlsOrNull()) : Prelude.ofHttp1(header, pool().tlsOrNull()));
     }
@@ -295,7 +298,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             // Only the endpoint's SETTINGS show whether it takes a WebSocket.
             greeting = upstreams.open(socket, endpoint, pool(), this);
             long leftNanos = search.leftNanos(worker.nowNanos());
-            call.arm(Math.min(leftNanos, pool().timeouts().connect().toNanos()));
+            exchange.arm(Math.min(leftNanos, pool().timeouts().connect().toNanos()));
         } else {
             sendOver(upstreams.open(socket, endpoint, pool(), null));
         }
@@ -339,7 +342,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && pool().cutOffSince(worker, call.arrivedNanos());
+        return failure.mayBeOwnNetwork() && pool().cutOffSince(worker, exchange.begunNanos());
     }
 
     @Override

@@ -87,11 +87,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     private static final Tally NO_ROUTE = new Tally();
 
     final HttpWorker http;
+    final DownstreamStream downstream;
+    final ExchangeRecorder recorder;
+    final Request request;
+    final Responder responder;
     private final Worker worker;
-    private final DownstreamStream downstream;
-    private final ExchangeRecorder recorder;
-    private final Request request;
-    private final Responder responder;
     private final BackendCall backend;
 
     private State state = State.IDLE;
@@ -115,8 +115,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         this.downstream = downstream;
         this.recorder = new ExchangeRecorder(http, counters);
         this.request = new Request(worker, this);
-        this.responder = new Responder(http, this, downstream, request, recorder);
-        this.backend = new BackendCall(http, this, downstream, request, recorder, responder);
+        this.responder = new Responder(this);
+        this.backend = new BackendCall(this);
     }
 
     /** Where the client's side sends the request's body. */
@@ -237,7 +237,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** Gives the request to an interceptor in place of the backend call. */
     Interception intercept(Pool pool, Interception.Handler handler) {
         state = State.INTERCEPTED;
-        interception = new Interception(http, this, downstream, request, responder, pool, handler);
+        interception = new Interception(this, pool, handler);
         return interception;
     }
 
@@ -249,10 +249,6 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     void onInterceptorResponding() {
         state = State.RESPONDING;
         armIdle();
-    }
-
-    ExchangeRecorder recorder() {
-        return recorder;
     }
 
     /** Takes a backend's final head. Returns whether its body is to follow; if not, the caller completes the exchange. */

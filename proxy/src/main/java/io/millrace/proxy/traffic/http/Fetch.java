@@ -177,7 +177,7 @@ public final class Fetch {
             byte[] cookie = takeAffinityCookie(response);
             Interception waiting = client();
             if (waiting != null) {
-                waiting.onFetched(exchange.recorder(), cookie);
+                waiting.onFetched(exchange.recorder, cookie);
             }
             if (state == State.LISTENED) {
                 listener.onHead(response, framing);
@@ -250,7 +250,7 @@ public final class Fetch {
             Interception relayed = relayedTo();
             Interception waiting = client();
             if (waiting != null && !waiting.responding()) {
-                waiting.onFetched(exchange.recorder(), null);
+                waiting.onFetched(exchange.recorder, null);
             }
             if (finish() == State.LISTENED) {
                 listener.onFailure(failure);

@@ -56,19 +56,12 @@ public final class Interception {
     private boolean awaitsBody;
     private boolean open = true;
 
-    Interception(
-            HttpWorker http,
-            Exchange exchange,
-            DownstreamStream downstream,
-            Request request,
-            Responder responder,
-            Pool pool,
-            Handler handler) {
-        this.http = http;
+    Interception(Exchange exchange, Pool pool, Handler handler) {
+        this.http = exchange.http;
         this.exchange = exchange;
-        this.downstream = downstream;
-        this.request = request;
-        this.responder = responder;
+        this.downstream = exchange.downstream;
+        this.request = exchange.request;
+        this.responder = exchange.responder;
         this.pool = pool;
         this.handler = handler;
         this.forwarded = exchange.copyOf(request.head());
@@ -145,7 +138,7 @@ public final class Interception {
 
     private void beginWait() {
         endWait();
-        exchange.recorder().pool(pool);
+        exchange.recorder.pool(pool);
         http.worker().memory().noteGrowth(forwarded.heldBytes());
     }
 
@@ -158,7 +151,7 @@ public final class Interception {
 
     /** The client's own fetch has a final head, or has failed. */
     void onFetched(ExchangeRecorder ofFetch, byte @Nullable [] cookie) {
-        exchange.recorder().adopt(ofFetch);
+        exchange.recorder.adopt(ofFetch);
         affinityCookie = cookie;
     }
 

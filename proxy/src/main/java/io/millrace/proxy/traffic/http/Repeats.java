@@ -43,12 +43,12 @@ public final class Repeats implements Load.Waiter {
 
     private boolean waiting;
 
-    Repeats(BackendCall call, Exchange exchange, DownstreamStream downstream, Request request, Search search) {
+    Repeats(BackendCall call, Exchange exchange, Search search) {
         this.worker = call.worker;
         this.call = call;
         this.exchange = exchange;
-        this.downstream = downstream;
-        this.request = request;
+        this.downstream = exchange.downstream;
+        this.request = exchange.request;
         this.search = search;
     }
 
@@ -236,7 +236,7 @@ public final class Repeats implements Load.Waiter {
             setWaiting(true);
             pool.counters().replaysDelayed().increment();
             pool.load(worker).awaitReplay(this);
-            call.arm(pool.timeouts().connectBudget().toNanos());
+            exchange.arm(pool.timeouts().connectBudget().toNanos());
         }
     }
 

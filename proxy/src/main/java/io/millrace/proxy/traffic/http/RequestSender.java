@@ -30,19 +30,19 @@ public final class RequestSender {
     private RequestBodyStage[] stages = NONE;
     private int stageCount;
 
-    RequestSender(
-            BackendCall call, Exchange exchange, Request request, ExchangeRecorder recorder, RequestBodyStage last) {
+    RequestSender(BackendCall call, Exchange exchange, RequestBodyStage last) {
         this.call = call;
         this.exchange = exchange;
-        this.request = request;
-        this.recorder = recorder;
+        this.request = exchange.request;
+        this.recorder = exchange.recorder;
         this.last = last;
     }
 
-    void openStages(DownstreamStream downstream) {
+    void openStages() {
         List<RequestBodyStage.Factory> factories = request.plan().forwarding().bodyStages();
         for (int i = 0; i < factories.size(); i++) {
-            RequestBodyStage stage = factories.get(i).open(request, call.pool(), !downstream.requestComplete());
+            RequestBodyStage stage =
+                    factories.get(i).open(request, call.pool(), !exchange.downstream.requestComplete());
             if (stage != null) {
                 if (stageCount == stages.length) {
                     stages = Arrays.copyOf(stages, factories.size());

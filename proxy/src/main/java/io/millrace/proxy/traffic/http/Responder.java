@@ -51,17 +51,12 @@ final class Responder implements BodyTransform.Output {
 
     private byte @Nullable [] redirectCookie;
 
-    Responder(
-            HttpWorker http,
-            Exchange exchange,
-            DownstreamStream downstream,
-            Request request,
-            ExchangeRecorder recorder) {
-        this.http = http;
+    Responder(Exchange exchange) {
+        this.http = exchange.http;
         this.exchange = exchange;
-        this.downstream = downstream;
-        this.request = request;
-        this.recorder = recorder;
+        this.downstream = exchange.downstream;
+        this.request = exchange.request;
+        this.recorder = exchange.recorder;
     }
 
     /** Starts the next request; {@code isHead} is whether its method is HEAD. */

@@ -31,19 +31,13 @@ public final class ResponseReceiver {
 
     private int interimAnswers;
 
-    ResponseReceiver(
-            BackendCall call,
-            Exchange exchange,
-            DownstreamStream downstream,
-            Request request,
-            ExchangeRecorder recorder,
-            Responder responder) {
+    ResponseReceiver(BackendCall call, Exchange exchange) {
         this.call = call;
         this.exchange = exchange;
-        this.downstream = downstream;
-        this.request = request;
-        this.recorder = recorder;
-        this.responder = responder;
+        this.downstream = exchange.downstream;
+        this.request = exchange.request;
+        this.recorder = exchange.recorder;
+        this.responder = exchange.responder;
     }
 
     void begin() {

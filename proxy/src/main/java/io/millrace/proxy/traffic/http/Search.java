@@ -38,6 +38,7 @@ final class Search implements EndpointSlot.Waiter {
 
     private final Worker worker;
     private final BackendCall exchange;
+    private final Exchange owner;
 
     /** What the endpoint is judged by: the exchange's, begun here for each endpoint anew. */
     private final Passage passage;
@@ -73,12 +74,13 @@ final class Search implements EndpointSlot.Waiter {
     /** Since when the search goes on: its budget is not what an endpoint had that answered nothing. */
     private long begunNanos;
 
-    Search(HttpWorker http, BackendCall exchange, Passage passage, Bond bond) {
-        this.finder = new ConnectionFinder(http, exchange, this);
-        this.worker = http.worker();
+    Search(BackendCall exchange, Exchange owner) {
+        this.finder = new ConnectionFinder(exchange, owner, this);
+        this.worker = exchange.worker;
         this.exchange = exchange;
-        this.passage = passage;
-        this.bond = bond;
+        this.owner = owner;
+        this.passage = exchange.passage;
+        this.bond = exchange.bond;
     }
 
     /**
@@ -111,7 +113,8 @@ final class Search implements EndpointSlot.Waiter {
 
     /** A connection that belongs to the client goes before balancing and session affinity: it holds the client's login. */
     private boolean tryPrivate(long nowNanos) {
-        PrivateUpstream own = exchange.takePrivateOrNull();
+        boolean multiplexed = owner.downstream.spoken().multiplexed();
+        PrivateUpstream own = owner.downstream.privateUpstreams().take(pool, exchange.logsIn(), multiplexed);
         if (own == null) {
             return false;
         }
@@ -230,7 +233,7 @@ final class Search implements EndpointSlot.Waiter {
         } else {
             passage.end();
         }
-        exchange.noteRetry();
+        owner.course().retried();
         pool.counters().connectFailovers().increment();
         addTried(endpoint);
         attempt(worker.nowNanos());
@@ -339,7 +342,7 @@ final class Search implements EndpointSlot.Waiter {
             exchange.fail(Failure.QUEUE_FULL);
         } else {
             // The slot has the queue's deadline. This replaces a previous attempt's with that of the whole request.
-            exchange.arm(PoolTimeouts.NEVER.toNanos());
+            owner.arm(PoolTimeouts.NEVER.toNanos());
         }
     }
 

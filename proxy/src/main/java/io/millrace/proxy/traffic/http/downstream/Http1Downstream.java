@@ -12,6 +12,7 @@ import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.FieldLines;
@@ -703,9 +704,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
                 }
                 case READING_HEAD -> {
                     evicted = true;
-                    counters.failures().get(Failure.HEAD_TIMEOUT).increment();
-                    recordRefused(
-                            Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
+                    noteHeadTimeout(Failure.HEAD_TIMEOUT.status());
                     stream.closeWithError(
                             Failure.HEAD_TIMEOUT.status(), Failure.HEAD_TIMEOUT.phrase(), readsHeadRequest());
                 }

@@ -16,6 +16,8 @@ import io.millrace.proxy.traffic.h2.Http2Connection;
 import io.millrace.proxy.traffic.h2.Http2Limits;
 import io.millrace.proxy.traffic.h2.Http2Owner;
 import io.millrace.proxy.traffic.h2.Http2Stream;
+import io.millrace.proxy.traffic.http.Exchange;
+import io.millrace.proxy.traffic.http.Http2Settings;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
@@ -346,7 +348,7 @@ public final class Http2Downstream extends MultiplexedDownstream implements Http
                 return;
             }
             if (awaitsHead) {
-                noteHeadTimeout();
+                noteHeadTimeout(0);
                 finishStreams();
                 return;
             }

@@ -193,7 +193,7 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
 
     @Override
     public void onHeadTimeout() {
-        noteHeadTimeout();
+        noteHeadTimeout(0);
     }
 
     @Override

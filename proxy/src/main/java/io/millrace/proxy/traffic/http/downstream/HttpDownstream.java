@@ -160,10 +160,10 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         }
     }
 
-    /** Counts and logs a request head that came too slowly and gets no response. */
-    final void noteHeadTimeout() {
+    /** Counts and logs a request head that came too slowly. {@code status} is 0 if it gets no response. */
+    final void noteHeadTimeout(int status) {
         counters.failures().get(Failure.HEAD_TIMEOUT).increment();
-        recordRefused(0, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
+        recordRefused(status, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
     }
 
     /** Counts and logs a request head that is given up to keep the node within its memory budget. */

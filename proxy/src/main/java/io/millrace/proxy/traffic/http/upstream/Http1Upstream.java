@@ -17,6 +17,7 @@ import io.millrace.proxy.traffic.http.BodyWriter;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.Outgoing;
 import io.millrace.proxy.traffic.http.PrivateUpstream;
+import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.http.UpstreamConnection;
 import io.millrace.proxy.traffic.http.UpstreamStream;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -120,8 +121,8 @@ final class Http1Upstream extends LoneUpstream
     }
 
     private void makePrivateFor(Head message) {
-        if (ownership == null && (message.connectionAuth() || exchange.keepsForClient())) {
-            ownership = exchange.own(this);
+        if (ownership == null) {
+            ownership = exchange.ownOrNull(this, message.connectionAuth());
         }
     }
 

@@ -152,9 +152,9 @@ final class Http2Upstream extends SharedUpstream
 
     /** A request is about to be sent. The search never gives a shared connection to one that logs in. */
     void onRequest(BackendCall exchange, RequestHead head) {
-        if (ownership == null && (head.connectionAuth() || exchange.keepsForClient())) {
-            assert !shared();
-            ownership = exchange.own(this);
+        if (ownership == null) {
+            ownership = exchange.ownOrNull(this, head.connectionAuth());
+            assert ownership == null || !shared();
         }
         if (ownership != null) {
             ownership.onRequest(head);
