@@ -145,17 +145,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Has the exception that carries the status of a failed export. -->
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-common</artifactId>
-    </dependency>
-    <dependency>
-      <!-- The JDK's own client for HTTP, in place of a library with its own. -->
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

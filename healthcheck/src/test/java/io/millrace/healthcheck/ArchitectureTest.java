@@ -45,6 +45,7 @@ class ArchitectureTest {
             ".probe",
             ".command",
             ".errno",
+            ".thread",
             ".outlier",
             ".tier",
             ".verdict",

@@ -3,8 +3,10 @@ package io.millrace.healthcheck.alarm;
 import io.millrace.healthcheck.command.CommandRunner;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.pool.PoolStatus;
-import java.net.http.HttpClient;
+import io.millrace.healthcheck.thread.Backoff;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -14,11 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -40,12 +41,6 @@ public final class Alarms implements Journal.Listener {
     /** Alarms whose program waits for a place: 64, more than anybody configures; beyond it a call counts as failed and is tried again. */
     private static final int PROGRAMS_WAITING = 64;
 
-    /** Threads of the webhooks' client: they look names up, which blocks, and do little else. */
-    private static final int CLIENT_THREADS = 4;
-
-    /** Idle threads go after 10 s, so that alarms that do not ring cost no thread. */
-    private static final long IDLE_SECONDS = 10;
-
     /** Shorter than the minute for which clients of the admin API wait. */
     private static final Duration LONGEST_TEST = Duration.ofSeconds(50);
 
@@ -57,11 +52,15 @@ public final class Alarms implements Journal.Listener {
 
     private final Random chance;
     private final Backoff backoff;
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread = OnDemandThread.named("millrace-alarms");
     private final CommandRunner programs = new CommandRunner("millrace-alarm-program", PROGRAMS, PROGRAMS_WAITING);
     private volatile List<Notifier> hooks = List.of();
-    private ThreadPoolExecutor clientThreads;
-    private HttpClient client;
+    private final OutgoingHttp http = new OutgoingHttp();
+
+    /** A thread for each call under way, so that a slow receiver delays no other alarm. */
+    private final ExecutorService webhookThreads =
+            Executors.newCachedThreadPool(OnDemandThread.daemons("millrace-alarm-webhook"));
+
     private boolean stopped;
 
     /**
@@ -94,11 +93,6 @@ public final class Alarms implements Journal.Listener {
         this.nanoClock = nanoClock;
         this.chance = new Random(seed);
         this.backoff = backoff;
-        this.thread = new ScheduledThreadPoolExecutor(1, task -> daemon(task, "millrace-alarms"));
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        thread.allowCoreThreadTimeOut(true);
     }
 
     /** Puts these alarms in the place of the present ones. An equal one goes on with its queue and counters; what has gone is stopped. */
@@ -156,7 +150,7 @@ public final class Alarms implements Journal.Listener {
             return new AlertmanagerNotifier(
                     alarm,
                     protocol,
-                    new WebhookCalling(this::clientOrNull, webhook, protocol, alarm.timeout())::post,
+                    new WebhookCalling(http, webhookThreads, webhook, protocol, alarm.timeout())::post,
                     Objects.requireNonNull(problems, "the Alertmanager format needs the status of the pools"),
                     this::later,
                     nanoClock,
@@ -166,12 +160,8 @@ public final class Alarms implements Journal.Listener {
     }
 
     private Runnable later(Runnable task, long nanos) {
-        try {
-            ScheduledFuture<?> due = thread.schedule(task, nanos, TimeUnit.NANOSECONDS);
-            return () -> due.cancel(false);
-        } catch (RejectedExecutionException stoppedMeanwhile) {
-            return () -> {};
-        }
+        ScheduledFuture<?> due = thread.schedule(task, nanos, TimeUnit.NANOSECONDS);
+        return () -> due.cancel(false);
     }
 
     private Calling calling(Alarm alarm) {
@@ -179,7 +169,7 @@ public final class Alarms implements Journal.Listener {
             return new CommandCalling(programs, command.words());
         }
         Alarm.Call.Webhook webhook = (Alarm.Call.Webhook) alarm.call();
-        return new WebhookCalling(this::clientOrNull, webhook, protocol(webhook), alarm.timeout());
+        return new WebhookCalling(http, webhookThreads, webhook, protocol(webhook), alarm.timeout());
     }
 
     private WebhookProtocol protocol(Alarm.Call.Webhook webhook) {
@@ -195,40 +185,8 @@ public final class Alarms implements Journal.Listener {
     public CompletableFuture<TestOutcome> test(Alarm alarm) {
         Message message = Message.test(alarm.name(), wallClock.instant());
         Duration timeout = alarm.timeout().compareTo(LONGEST_TEST) < 0 ? alarm.timeout() : LONGEST_TEST;
-        return TimedCall.start(answer -> calling(alarm).call(message, answer), timeout, this::later)
+        return TimedCall.start(alarm, answer -> calling(alarm).call(message, answer), timeout, this::later)
                 .thenApply(answer -> new TestOutcome(alarm.name(), answer.taken(), answer.why()));
-    }
-
-    /**
-     * Made for the first webhook: it has a thread of its own, which programs without webhooks do not need. The queue of its
-     * threads needs no bound: each alarm has one call under way, and the client breaks when a task is refused.
-     */
-    private synchronized HttpClient clientOrNull() {
-        if (stopped) {
-            return null;
-        }
-        if (client == null) {
-            clientThreads = new ThreadPoolExecutor(
-                    CLIENT_THREADS,
-                    CLIENT_THREADS,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    task -> daemon(task, "millrace-alarm-webhook"));
-            clientThreads.allowCoreThreadTimeOut(true);
-            client = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .followRedirects(HttpClient.Redirect.NEVER)
-                    .executor(clientThreads)
-                    .build();
-        }
-        return client;
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override
@@ -252,6 +210,6 @@ public final class Alarms implements Journal.Listener {
         hooks.forEach(Notifier::stop);
         thread.shutdown();
         programs.stop();
-        client = null;
+        webhookThreads.shutdownNow();
     }
 }

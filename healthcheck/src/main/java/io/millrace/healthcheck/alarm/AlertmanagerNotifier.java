@@ -131,7 +131,7 @@ final class AlertmanagerNotifier implements Notifier {
         firing.forEach((key, event) -> raised.put(key, new Raised(event, nowNanos)));
         String body = protocol.body(firing.values().stream().map(this::message).toList(), resolved);
         cancelResend.run();
-        call = TimedCall.start(answer -> post.apply(body, answer), alarm.timeout(), thread);
+        call = TimedCall.start(alarm, answer -> post.apply(body, answer), alarm.timeout(), thread);
         var unused = call.thenAccept(answer -> thread.later(() -> answered(answer, firing), 0));
         if (stopped) {
             stop();

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.alarm;
 
+import io.millrace.healthcheck.http.EnvironmentProxy;
 import java.util.function.Consumer;
 
 /** A way to call somebody. Threading: the thread of {@link Alarms}; answers come on any thread. */
@@ -15,6 +16,13 @@ interface Calling {
 
         static Answer later(String why) {
             return new Answer(false, true, why);
+        }
+
+        /** Adds the outgoing proxy of a webhook to the reason for a failure. */
+        Answer namingProxy(Alarm.Call call) {
+            return !taken && call instanceof Alarm.Call.Webhook webhook
+                    ? new Answer(false, worthRetry, why + EnvironmentProxy.describe(webhook.url()), retryAfterNanos)
+                    : this;
         }
 
         static Answer never(String why) {

@@ -2,6 +2,7 @@ package io.millrace.healthcheck.alarm;
 
 import io.millrace.healthcheck.alarm.Calling.Answer;
 import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.thread.Backoff;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -174,7 +175,7 @@ final class Hook implements Notifier {
         }
         int number = ++callNumber;
         dropTimer = thread.later(
-                () -> answered(number, Answer.later("timed out")),
+                () -> answered(number, Answer.later("timed out").namingProxy(alarm.call())),
                 alarm.timeout().toNanos());
         try {
             endCall = calling.call(underWay, answer -> thread.later(() -> answered(number, answer), 0));

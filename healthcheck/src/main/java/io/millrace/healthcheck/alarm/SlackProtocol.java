@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.alarm;
 
 import io.millrace.healthcheck.alarm.Calling.Answer;
+import io.millrace.healthcheck.http.OutgoingResponse;
 import java.net.http.HttpHeaders;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,6 @@ record SlackProtocol(String node) implements WebhookProtocol {
             return answer;
         }
         String error = ERRORS.contains(body.strip()) ? " (" + body.strip() + ")" : "";
-        return new Answer(false, answer.worthRetry(), answer.why() + error, WebhookProtocol.retryAfterNanos(headers));
+        return new Answer(false, answer.worthRetry(), answer.why() + error, OutgoingResponse.retryAfterNanos(headers));
     }
 }

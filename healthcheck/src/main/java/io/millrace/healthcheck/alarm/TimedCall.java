@@ -23,11 +23,12 @@ final class TimedCall {
      * @param call starts the call and returns what cancels it, like {@link Calling#call}
      */
     static CompletableFuture<Answer> start(
-            Function<Consumer<Answer>, Runnable> call, Duration timeout, AlarmThread thread) {
+            Alarm alarm, Function<Consumer<Answer>, Runnable> call, Duration timeout, AlarmThread thread) {
         CompletableFuture<Answer> result = new CompletableFuture<>();
         try {
             Runnable cancelCall = call.apply(result::complete);
-            Runnable cancelTimer = thread.later(() -> result.complete(Answer.later("timed out")), timeout.toNanos());
+            Runnable cancelTimer = thread.later(
+                    () -> result.complete(Answer.later("timed out").namingProxy(alarm.call())), timeout.toNanos());
             var unused = result.thenRun(() -> {
                 cancelTimer.run();
                 cancelCall.run();

@@ -1,26 +1,33 @@
 package io.millrace.healthcheck.alarm;
 
-import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.healthcheck.http.OutgoingRequest;
+import io.millrace.healthcheck.http.OutgoingResponse;
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Calls by posting JSON, in the form that the receiver's protocol gives it. */
 final class WebhookCalling implements Calling {
 
-    private final Supplier<HttpClient> client;
+    private final OutgoingHttp http;
+    private final ExecutorService threads;
     private final Alarm.Call.Webhook webhook;
     private final WebhookProtocol protocol;
     private final Duration timeout;
 
     WebhookCalling(
-            Supplier<HttpClient> client, Alarm.Call.Webhook webhook, WebhookProtocol protocol, Duration timeout) {
-        this.client = client;
+            OutgoingHttp http,
+            ExecutorService threads,
+            Alarm.Call.Webhook webhook,
+            WebhookProtocol protocol,
+            Duration timeout) {
+        this.http = http;
+        this.threads = threads;
         this.webhook = webhook;
         this.protocol = protocol;
         this.timeout = timeout;
@@ -33,42 +40,47 @@ final class WebhookCalling implements Calling {
 
     /** Like {@link #call}, with a finished request body. */
     Runnable post(String body, Consumer<Answer> answer) {
-        CompletableFuture<Void> cancelled = new CompletableFuture<>();
-        send(protocol.url(webhook.url()), protocol.fallbackUrl(webhook.url()), body, answer, cancelled);
-        return () -> cancelled.complete(null);
+        URI url = protocol.url(webhook.url());
+        FutureTask<Answer> call = new FutureTask<>(() -> send(url, protocol.fallbackUrl(webhook.url()), body)) {
+            @Override
+            protected void set(Answer result) {
+                // Done first, so that a listener that ends the call does not interrupt itself.
+                super.set(result);
+                answer.accept(result);
+            }
+        };
+        try {
+            threads.execute(call);
+            return () -> call.cancel(true);
+        } catch (RejectedExecutionException stopped) {
+            answer.accept(Answer.never("alarms are stopped"));
+            return () -> {};
+        }
     }
 
-    private void send(
-            URI url, URI fallbackOrNull, String body, Consumer<Answer> answer, CompletableFuture<Void> cancelled) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(url)
-                .timeout(timeout)
-                .header("Content-Type", "application/json")
+    private Answer send(URI url, URI fallbackOrNull, String body) {
+        // The protocol limits how much of the response is read.
+        OutgoingRequest request = http.request(url, timeout, Long.MAX_VALUE)
+                .connectTimeout(timeout)
                 .header("User-Agent", "millrace-alarm")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        EnvironmentProxy.headers(webhook.url()).forEach(request::setHeader);
+                .postJson(body);
         try {
-            webhook.headers().forEach(request::setHeader);
+            webhook.headers().forEach(request::header);
         } catch (IllegalArgumentException quotesTheValue) {
-            answer.accept(Answer.never("invalid header"));
-            return;
+            return Answer.never("invalid header");
         }
-        HttpClient clientOrNull = client.get();
-        if (clientOrNull == null) {
-            answer.accept(Answer.never("alarms are stopped"));
-            return;
-        }
-        CompletableFuture<HttpResponse<String>> exchange = clientOrNull.sendAsync(
-                request.build(), head -> new BodyPrefix(protocol.responseBytes(head.statusCode())));
-        cancelled.thenRun(() -> exchange.cancel(true));
-        exchange.whenComplete((response, failure) -> {
-            if (failure != null) {
-                answer.accept(Answer.later(reason(failure) + EnvironmentProxy.describe(webhook.url())));
-            } else if (fallbackOrNull != null && isWrongPath(response.statusCode())) {
-                send(fallbackOrNull, null, body, answer, cancelled);
-            } else {
-                answer.accept(protocol.judge(response.statusCode(), response.headers(), response.body()));
+        try (OutgoingResponse response = request.open()) {
+            int status = response.status();
+            if (fallbackOrNull == null || !isWrongPath(status)) {
+                String start = response.excerpt(protocol.responseBytes(status));
+                return protocol.judge(status, response.head().headers(), start).namingProxy(webhook);
             }
-        });
+        } catch (IOException failed) {
+            return Answer.later(failed.getMessage());
+        } catch (InterruptedException cancelled) {
+            return Answer.later("cancelled");
+        }
+        return send(fallbackOrNull, null, body);
     }
 
     private static boolean isWrongPath(int status) {
@@ -78,10 +90,5 @@ final class WebhookCalling implements Calling {
     @Override
     public long pauseNanos() {
         return protocol.pauseNanos();
-    }
-
-    private static String reason(Throwable failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause.getClass().getSimpleName();
     }
 }

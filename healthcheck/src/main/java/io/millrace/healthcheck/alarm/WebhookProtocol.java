@@ -3,7 +3,6 @@ package io.millrace.healthcheck.alarm;
 import io.millrace.healthcheck.alarm.Calling.Answer;
 import java.net.URI;
 import java.net.http.HttpHeaders;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,14 +48,5 @@ interface WebhookProtocol {
             return Answer.TAKEN;
         }
         return new Answer(false, status >= 500 || status == 429 || status == 408, "status " + status);
-    }
-
-    /** The seconds of a {@code Retry-After} header, at most 10 minutes; 0 without one. */
-    static long retryAfterNanos(HttpHeaders headers) {
-        long seconds = headers.firstValue("Retry-After")
-                .filter(value -> value.matches("[0-9]{1,9}"))
-                .map(Long::parseLong)
-                .orElse(0L);
-        return Math.min(TimeUnit.SECONDS.toNanos(seconds), TimeUnit.MINUTES.toNanos(10));
     }
 }

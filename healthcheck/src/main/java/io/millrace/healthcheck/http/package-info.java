@@ -1,6 +1,6 @@
 /**
  * The way out for the HTTP calls of the control plane. Health checks and traffic do not use it.
  *
- * <p>Entry type: {@link io.millrace.healthcheck.http.EnvironmentProxy}. Threading: any thread.
+ * <p>Entry type: {@link io.millrace.healthcheck.http.OutgoingHttp}. Threading: any thread.
  */
 package io.millrace.healthcheck.http;

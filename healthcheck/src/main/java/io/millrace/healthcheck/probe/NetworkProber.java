@@ -2,6 +2,7 @@ package io.millrace.healthcheck.probe;
 
 import io.millrace.healthcheck.command.CommandRunner;
 import io.millrace.healthcheck.probe.Probe.TlsTrust;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ public final class NetworkProber implements Prober {
     private final CommandRunner commands = CommandAttempt.newRunner();
     private final Pings pings = new Pings();
     private final ExecutorService tlsThreads =
-            ProbeThreads.pool("millrace-probe-tls", TLS_THREADS, MAX_WAITING_FOR_TLS);
+            OnDemandThread.pool("millrace-probe-tls", TLS_THREADS, MAX_WAITING_FOR_TLS);
     private final TlsContexts tlsContexts;
 
     public NetworkProber(Wire wire) {

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.probe;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -34,7 +35,7 @@ final class Pings {
 
     Pings(Echo echo, int atOnce, int waiting) {
         this.echo = echo;
-        threads = ProbeThreads.pool("millrace-ping", atOnce, waiting);
+        threads = OnDemandThread.pool("millrace-ping", atOnce, waiting);
     }
 
     Echo echo() {

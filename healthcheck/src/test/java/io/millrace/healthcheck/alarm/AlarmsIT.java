@@ -8,6 +8,7 @@ import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.testing.Await;
 import io.millrace.healthcheck.testing.Script;
+import io.millrace.healthcheck.thread.Backoff;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -9,6 +9,7 @@ import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.thread.Backoff;
 import java.net.URI;
 import java.net.http.HttpHeaders;
 import java.time.Duration;

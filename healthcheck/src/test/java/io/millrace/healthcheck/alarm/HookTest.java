@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.alarm.Calling.Answer;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.thread.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

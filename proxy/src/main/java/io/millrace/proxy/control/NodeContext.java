@@ -1,6 +1,7 @@
 package io.millrace.proxy.control;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
@@ -49,6 +50,9 @@ public interface NodeContext {
     HashSecret clusterSecret();
 
     Workers workers();
+
+    /** The client for calls to other services, such as a CA or a registry. */
+    OutgoingHttp http();
 
     /** The TLS of the listeners, and the certificates that they get at run time. */
     ManagedCertificates certificates();

@@ -1,6 +1,7 @@
 package io.millrace.proxy.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
@@ -32,6 +33,7 @@ final class NodeFeatures implements NodeContext {
     private final Node node;
     private final NodeLogs logs;
     private final int maxProbes;
+    private final OutgoingHttp http = new OutgoingHttp();
     private final List<FeaturePart> parts = new CopyOnWriteArrayList<>();
 
     NodeFeatures(Node node, NodeLogs logs, int maxProbes) {
@@ -113,6 +115,11 @@ final class NodeFeatures implements NodeContext {
     public @Nullable HashSecret clusterSecret() {
         NodeCluster cluster = node.clusterOrNull();
         return cluster == null ? null : cluster.secret();
+    }
+
+    @Override
+    public OutgoingHttp http() {
+        return http;
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.millrace.proxy.control.client;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.healthcheck.http.OutgoingRequest;
+import io.millrace.healthcheck.http.OutgoingResponse;
 import io.millrace.proxy.control.admin.Problem;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,19 +25,18 @@ import javax.net.ssl.SSLException;
  */
 public final class AdminClient {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final long MAX_RESPONSE_BYTES = 1L << 30;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final URI node;
     private final String tokenOrNull;
-    private final HttpClient http;
+    private final SSLContext tlsOrNull;
+    private final OutgoingHttp http = new OutgoingHttp();
 
     AdminClient(URI node, String tokenOrNull, SSLContext tlsOrNull) {
         this.node = node;
         this.tokenOrNull = tokenOrNull;
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
-        this.http = (tlsOrNull == null ? builder : builder.sslContext(tlsOrNull)).build();
+        this.tlsOrNull = tlsOrNull;
     }
 
     /** What a node said; {@code text} is JSON. */
@@ -62,51 +61,52 @@ public final class AdminClient {
     }
 
     public Answer get(String path) throws CommandFailure {
-        return answer(request(path).timeout(TIMEOUT).build());
+        return answer(request(path));
     }
 
     public boolean exists(String path) throws CommandFailure {
-        return send(request(path).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.discarding())
-                        .statusCode()
-                == 200;
+        return fetch(request(path)).status() == 200;
     }
 
     /** Asks for a change; what is null in {@code body} is left out. */
     public Answer post(String path, Map<String, Object> body) throws CommandFailure {
-        return answer(request(path)
-                .timeout(TIMEOUT)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(
-                        ReportReader.MAPPER.valueToTree(body).toString()))
-                .build());
+        return answer(
+                request(path).postJson(ReportReader.MAPPER.valueToTree(body).toString()));
     }
 
     /** What happens from now on. To be closed. */
     public EventStream events() throws CommandFailure {
-        HttpRequest request =
-                request("/events").header("Accept", "text/event-stream").build();
-        HttpResponse<InputStream> response = send(request, HttpResponse.BodyHandlers.ofInputStream());
-        EventStream events = new EventStream(response.body(), EventStream.LONGEST_SILENCE);
-        if (response.statusCode() != 200) {
-            events.close();
-            throw refused(new Answer(response.statusCode(), "{}"));
+        // The stream has no end; EventStream limits its silence.
+        OutgoingRequest request = request("/events", Duration.ofMillis(Long.MAX_VALUE), Long.MAX_VALUE);
+        OutgoingResponse response;
+        try {
+            response = request.header("Accept", "text/event-stream").open();
+        } catch (IOException | InterruptedException failed) {
+            throw unreachable(failed);
         }
-        return events;
+        if (response.status() != 200) {
+            response.close();
+            throw refused(new Answer(response.status(), "{}"));
+        }
+        return new EventStream(response, EventStream.LONGEST_SILENCE);
     }
 
-    private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path));
-        EnvironmentProxy.headers(node).forEach(request::header);
+    private OutgoingRequest request(String path) {
+        return request(path, TIMEOUT, MAX_RESPONSE_BYTES);
+    }
+
+    private OutgoingRequest request(String path, Duration timeout, long maxBytes) {
+        OutgoingRequest request =
+                http.request(URI.create(node + path), timeout, maxBytes).tls(tlsOrNull);
         return tokenOrNull == null ? request : request.header("Authorization", "Bearer " + tokenOrNull);
     }
 
-    private Answer answer(HttpRequest request) throws CommandFailure {
-        HttpResponse<String> response = send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() == 307) {
+    private Answer answer(OutgoingRequest request) throws CommandFailure {
+        Answer answer = fetch(request);
+        if (answer.status() == 307) {
             // The old process of an upgrade did not run it, and has closed the connection.
-            response = send(request, HttpResponse.BodyHandlers.ofString());
+            answer = fetch(request);
         }
-        Answer answer = new Answer(response.statusCode(), response.body());
         boolean reloadFailed = answer.status() == 422;
         if (answer.status() != 200 && !reloadFailed) {
             throw refused(answer);
@@ -114,25 +114,32 @@ public final class AdminClient {
         return answer;
     }
 
-    private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler) throws CommandFailure {
-        String where = node + EnvironmentProxy.describe(node);
-        try {
-            return http.send(request, handler);
-        } catch (ConnectException refused) {
-            throw CommandFailure.failed("nobody answers at " + where
-                    + " (expected: a running node with an `admin` section; --address names another)");
-        } catch (HttpTimeoutException late) {
-            throw CommandFailure.failed("no answer from " + where + " in time (is the machine up, and the port open?)");
-        } catch (SSLException distrust) {
-            throw CommandFailure.failed("no TLS with " + where + ": " + distrust.getMessage()
-                    + " (expected: its authority in --ca, and --certificate where it asks for one)");
-        } catch (IOException broken) {
-            throw CommandFailure.failed(
-                    "no answer from " + where + ": " + broken.getMessage() + " (does it want https://?)");
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw CommandFailure.failed("stopped");
+    private Answer fetch(OutgoingRequest request) throws CommandFailure {
+        try (OutgoingResponse response = request.open()) {
+            return new Answer(response.status(), response.text());
+        } catch (IOException | InterruptedException failed) {
+            throw unreachable(failed);
         }
+    }
+
+    private CommandFailure unreachable(Exception failure) {
+        String where = node + EnvironmentProxy.describe(node);
+        Throwable cause = failure.getCause();
+        if (failure instanceof InterruptedException || failure instanceof InterruptedIOException) {
+            Thread.currentThread().interrupt();
+            return CommandFailure.failed("stopped");
+        } else if (cause instanceof ConnectException) {
+            return CommandFailure.failed("nobody answers at " + where
+                    + " (expected: a running node with an `admin` section; --address names another)");
+        } else if (cause instanceof HttpTimeoutException) {
+            return CommandFailure.failed(
+                    "no answer from " + where + " in time (is the machine up, and the port open?)");
+        } else if (cause instanceof SSLException) {
+            return CommandFailure.failed("no TLS with " + where + ": " + cause.getMessage()
+                    + " (expected: its authority in --ca, and --certificate where it asks for one)");
+        }
+        return CommandFailure.failed("no answer from " + node + ": " + failure.getMessage()
+                + (cause == null ? "" : " (does it want https://?)"));
     }
 
     private CommandFailure refused(Answer answer) {
@@ -148,7 +155,8 @@ public final class AdminClient {
             // No problem in the form of the API, so its status has to do.
             detail = "";
         }
-        String message = detail.isEmpty() ? node + " answers with " + answer.status() : detail;
+        String message =
+                detail.isEmpty() ? node + " answers with " + answer.status() + EnvironmentProxy.describe(node) : detail;
         return answer.status() == 400 ? CommandFailure.misused(message) : CommandFailure.failed(message);
     }
 }

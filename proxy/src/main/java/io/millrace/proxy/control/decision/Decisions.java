@@ -1,6 +1,7 @@
 package io.millrace.proxy.control.decision;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.sessionsync.shared.SharedMap;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.decision;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;

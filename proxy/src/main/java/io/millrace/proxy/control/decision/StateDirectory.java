@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.net.loop.WallClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

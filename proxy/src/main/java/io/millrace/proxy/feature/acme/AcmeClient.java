@@ -1,13 +1,12 @@
 package io.millrace.proxy.feature.acme;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.nio.channels.UnresolvedAddressException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.CertPathBuilderException;
@@ -57,19 +56,13 @@ final class AcmeClient implements AcmeCa {
 
     private final AcmeConfig config;
     private final Function<String, @Nullable String> textOwner;
-    private @Nullable HttpClient http;
+    private final OutgoingHttp http;
 
     /** @param textOwner for a name, where this node's DNS server must publish its challenge; null if it cannot */
-    AcmeClient(AcmeConfig config, Function<String, @Nullable String> textOwner) {
+    AcmeClient(AcmeConfig config, OutgoingHttp http, Function<String, @Nullable String> textOwner) {
         this.config = config;
+        this.http = http;
         this.textOwner = textOwner;
-    }
-
-    private BoundedProvider newProvider() {
-        if (http == null) {
-            http = BoundedProvider.newClient(config.trusted());
-        }
-        return new BoundedProvider(http);
     }
 
     @Override
@@ -85,7 +78,7 @@ final class AcmeClient implements AcmeCa {
                     "a wildcard needs DNS-01, and this node has no DNS server (expected: a gtm section)", false, 0);
         }
         Collections.rotate(types, -request.refusals());
-        BoundedProvider provider = newProvider();
+        BoundedProvider provider = new BoundedProvider(http, config.trusted());
         boolean ordered = false;
         try {
             Order order = newOrder(
@@ -237,7 +230,7 @@ final class AcmeClient implements AcmeCa {
 
     @Override
     public @Nullable Window renewalWindow(AccountKey account, X509Certificate certificate) throws OrderException {
-        Session session = newProvider().newSession(config.directory());
+        Session session = new BoundedProvider(http, config.trusted()).newSession(config.directory());
         try {
             if (!hasAri(session)) {
                 return null;
@@ -263,19 +256,16 @@ final class AcmeClient implements AcmeCa {
             return "the CA refuses: " + refusal.getMessage() + " ("
                     + refusal.getType().toString().replace(ERROR_PREFIX, "") + ")";
         }
-        if (!(failure instanceof AcmeNetworkException)) {
+        if (!(failure instanceof AcmeNetworkException) || failure.getCause() == null) {
             return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         }
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        String reason = Objects.requireNonNullElse(root.getMessage(), "the connection failed");
-        if (root instanceof UnresolvedAddressException) {
-            reason = "its host name does not resolve";
-        } else if (root instanceof CertPathBuilderException) {
-            reason = "its certificate is not trusted (expected: its CA in acme.ca-file)";
-        }
-        return "cannot reach the CA: " + reason;
+        return "cannot reach the CA: " + failure.getCause().getMessage()
+                + (root instanceof CertPathBuilderException
+                        ? "; its certificate is not trusted (expected: its CA in acme.ca-file)"
+                        : "");
     }
 }

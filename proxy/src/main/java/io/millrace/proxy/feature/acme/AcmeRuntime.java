@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.acme;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.control.decision.StateDirectory;
 import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -86,6 +86,7 @@ final class AcmeRuntime implements CertificateManager.Host {
     private AcmeCa authority(AcmeConfig next) {
         return new AcmeClient(
                 next,
+                node.http(),
                 name -> DnsDelegation.textOwner(
                         name, NodeGtm.active(node), node.active().config().names()));
     }

@@ -1,11 +1,10 @@
 package io.millrace.proxy.feature.acme;
 
-import io.millrace.proxy.net.tls.TrustedCas;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
 import java.net.http.HttpClient;
@@ -16,13 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.connector.Connection;
 import org.shredzone.acme4j.connector.DefaultConnection;
@@ -39,23 +35,16 @@ import org.shredzone.acme4j.provider.GenericAcmeProvider;
 final class BoundedProvider extends GenericAcmeProvider {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
+    private static final int MAX_REDIRECTS = 4;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    private final HttpClient client;
+    private final OutgoingHttp http;
+    private final List<Certificate> trusted;
     private long retryAfterMillis;
 
-    BoundedProvider(HttpClient client) {
-        this.client = client;
-    }
-
-    /** @param trusted empty for the system's CAs */
-    static HttpClient newClient(List<Certificate> trusted) {
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NORMAL)
-                .connectTimeout(TIMEOUT.dividedBy(3));
-        return trusted.isEmpty()
-                ? builder.build()
-                : builder.sslContext(TrustedCas.context(trusted)).build();
+    BoundedProvider(OutgoingHttp http, List<Certificate> trusted) {
+        this.http = http;
+        this.trusted = trusted;
     }
 
     Session newSession(URI directory) {
@@ -71,14 +60,15 @@ final class BoundedProvider extends GenericAcmeProvider {
         return retryAfterMillis;
     }
 
+    /** Keeps acme4j from building a client of its own. */
     @Override
-    public HttpClient createHttpClient(NetworkSettings settings) {
-        return client;
+    public @Nullable HttpClient createHttpClient(NetworkSettings settings) {
+        return null;
     }
 
     @Override
     public Connection connect(URI server, NetworkSettings settings, HttpClient unused) {
-        return new DefaultConnection(createHttpConnector(settings, client)) {
+        return new DefaultConnection(createHttpConnector(settings, unused)) {
             @Override
             protected void sendRequest(Session session, URL url, Consumer<HttpRequest.Builder> body)
                     throws IOException {
@@ -86,40 +76,57 @@ final class BoundedProvider extends GenericAcmeProvider {
                         httpConnector.createRequestBuilder(url).header("Accept-Language", session.getLanguageHeader());
                 body.accept(request);
                 retryAfterMillis = 0;
-                lastResponse = send(request.build());
+                lastResponse = send(request);
                 if (lastResponse.statusCode() >= 400) {
                     retryAfterMillis =
                             getRetryAfter().map(Instant::toEpochMilli).orElse(0L);
+                }
+                String type = lastResponse.headers().firstValue("Content-Type").orElse("");
+                if (lastResponse.statusCode() >= 300
+                        && lastResponse.statusCode() != 304
+                        && !type.toLowerCase(Locale.ROOT).contains("json")) {
+                    // Not an ACME error, so it may come from the proxy.
+                    throw new IOException(
+                            "HTTP " + lastResponse.statusCode() + EnvironmentProxy.describe(lastResponse.uri()));
                 }
             }
         };
     }
 
-    private HttpResponse<InputStream> send(HttpRequest request) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        Consumer<Optional<byte[]>> collect = part -> part.ifPresent(bytes -> {
-            if (body.size() + bytes.length > MAX_RESPONSE_BYTES) {
-                throw new UncheckedIOException(
-                        new IOException("the response is larger than " + (MAX_RESPONSE_BYTES >> 10) + " KiB"));
-            }
-            body.writeBytes(bytes);
-        });
-        CompletableFuture<HttpResponse<InputStream>> response = client.sendAsync(
-                request,
-                head -> HttpResponse.BodySubscribers.mapping(
-                        HttpResponse.BodySubscribers.ofByteArrayConsumer(collect),
-                        end -> new ByteArrayInputStream(body.toByteArray())));
+    /** Follows redirects, except from HTTPS to HTTP. Each hop is a new request, since it may have another proxy. */
+    private HttpResponse<InputStream> send(HttpRequest.Builder request) throws IOException {
+        long deadlineNanos = NanoClock.now() + TIMEOUT.toNanos();
         try {
-            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException("no response within " + TIMEOUT.toSeconds() + " s");
+            for (int redirects = 0; ; redirects++) {
+                Duration left = Duration.ofNanos(deadlineNanos - NanoClock.now());
+                HttpResponse<InputStream> response = http.request(request, left, MAX_RESPONSE_BYTES)
+                        .connectTimeout(TIMEOUT.dividedBy(3))
+                        .trusting(trusted)
+                        .send()
+                        .head();
+                if (redirects == MAX_REDIRECTS || !redirect(request, response)) {
+                    return response;
+                }
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted");
-        } finally {
-            response.cancel(true);
         }
+    }
+
+    /** Points the request at the response's location. Returns false if there is no redirect to follow. */
+    private static boolean redirect(HttpRequest.Builder request, HttpResponse<?> response) {
+        int status = response.statusCode();
+        String location = response.headers().firstValue("Location").orElse(null);
+        if (location == null || !REDIRECTS.contains(status)) {
+            return false;
+        }
+        if (status == 303 || (status < 303 && response.request().method().equals("POST"))) {
+            request.GET();
+        }
+        URI next = response.uri().resolve(location);
+        request.uri(next);
+        return "https".equalsIgnoreCase(next.getScheme())
+                || "http".equalsIgnoreCase(response.uri().getScheme());
     }
 }

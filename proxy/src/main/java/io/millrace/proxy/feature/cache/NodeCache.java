@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
@@ -7,7 +8,6 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.net.loop.BufferMemory;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.transfer.TransferMessage;

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.capacity;
 
-import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.healthcheck.http.OutgoingRequest;
+import io.millrace.healthcheck.http.OutgoingResponse;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.value.Workload;
-import io.millrace.proxy.net.tls.TrustedCas;
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ public final class DemandReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DemandReporter.class);
     private static final int WINDOW = 5;
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private final DemandReportConfig config;
     private final String balancer;
@@ -40,14 +42,18 @@ public final class DemandReporter {
     private final Deque<Workload> window = new ConcurrentLinkedDeque<>();
     private final Set<URI> busy = ConcurrentHashMap.newKeySet();
     private final Set<URI> failing = ConcurrentHashMap.newKeySet();
-    private @Nullable HttpClient client;
-    private volatile boolean closed;
+    private final OutgoingHttp http;
+    private final ThreadPoolExecutor senders;
 
-    public DemandReporter(DemandReportConfig config, String balancer, DemandTracker tracker) {
+    public DemandReporter(DemandReportConfig config, String balancer, DemandTracker tracker, OutgoingHttp http) {
         this.config = config;
         // The default node name is the host name, which may hold anything.
         this.balancer = balancer.replaceAll("[^A-Za-z0-9._-]", "-");
         this.tracker = tracker;
+        this.http = http;
+        int urls = Math.max(1, config.to().size());
+        this.senders = OnDemandThread.pool("millrace-demand-report", urls, urls);
+        senders.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     public DemandReportConfig config() {
@@ -75,7 +81,7 @@ public final class DemandReporter {
         }
         Workload load = window.stream().reduce(Workload.ZERO, Workload::plus).times(1.0 / WINDOW);
         tracker.report(config.addressPool(), balancer, load, nowNanos + VALIDITY.toNanos());
-        config.to().stream().filter(busy::add).forEach(url -> post(url, load));
+        config.to().stream().filter(busy::add).forEach(url -> senders.execute(() -> post(url, load)));
     }
 
     private void post(URI admin, Workload load) {
@@ -87,63 +93,44 @@ public final class DemandReporter {
                 load.connections(),
                 load.bandwidth(),
                 VALIDITY.toSeconds());
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(
-                        admin.toString().replaceFirst("/+$", "") + "/gtm/pools/" + config.addressPool() + "/demand"))
-                .timeout(VALIDITY)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        EnvironmentProxy.headers(admin).forEach(request::setHeader);
-        config.headers().byName().forEach(request::setHeader);
-        var unused = client().sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
-                .whenComplete((response, failure) -> {
-                    onResult(admin, failure != null ? describe(failure) : describe(response.statusCode()));
-                    busy.remove(admin);
-                });
+        URI url =
+                URI.create(admin.toString().replaceFirst("/+$", "") + "/gtm/pools/" + config.addressPool() + "/demand");
+        OutgoingRequest request = http.request(url, VALIDITY, MAX_RESPONSE_BYTES)
+                .trusting(config.trusted())
+                .postJson(body);
+        config.headers().byName().forEach(request::header);
+        try {
+            onResult(admin, describe(request.send()));
+        } catch (IOException | InterruptedException failed) {
+            onResult(admin, String.valueOf(failed.getMessage()));
+        } finally {
+            busy.remove(admin);
+        }
     }
 
-    private static String describe(Throwable failure) {
-        return (failure.getCause() == null ? failure : failure.getCause())
-                .getClass()
-                .getSimpleName();
-    }
-
-    private static @Nullable String describe(int status) {
-        return switch (status) {
+    private static @Nullable String describe(OutgoingResponse response) {
+        return switch (response.status()) {
             case 200 -> null;
-            case 401 -> "status 401 (expected: its admin token in token-file)";
-            case 404 -> "status 404 (expected: a traffic manager that has this address pool)";
-            default -> "status " + status;
+            case 401 -> response.describeStatus() + " (expected: its admin token in token-file)";
+            case 404 -> response.describeStatus() + " (expected: a traffic manager that has this address pool)";
+            default -> response.describeStatus();
         };
     }
 
     private void onResult(URI admin, @Nullable String problem) {
-        if (closed) {
+        if (senders.isShutdown()) {
             return;
         }
         if (problem != null && failing.add(admin)) {
-            LOG.warn(
-                    "cannot report the demand of address pool {} to {}{}: {}",
-                    config.addressPool(),
-                    admin,
-                    EnvironmentProxy.describe(admin),
-                    problem);
+            LOG.warn("cannot report the demand of address pool {} to {}: {}", config.addressPool(), admin, problem);
+
         } else if (problem == null && failing.remove(admin)) {
             LOG.info("reporting the demand of address pool {} to {} again", config.addressPool(), admin);
         }
     }
 
-    /** Ignores the results of requests that are under way. */
+    /** Cancels the requests that are under way. */
     public void close() {
-        closed = true;
-    }
-
-    private HttpClient client() {
-        if (client == null) {
-            HttpClient.Builder builder =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(VALIDITY);
-            client = (config.trusted().isEmpty() ? builder : builder.sslContext(TrustedCas.context(config.trusted())))
-                    .build();
-        }
-        return client;
+        senders.shutdownNow();
     }
 }

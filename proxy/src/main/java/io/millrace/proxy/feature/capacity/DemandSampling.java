@@ -86,7 +86,7 @@ final class DemandSampling {
             stopReporting();
             active = wanted == null
                     ? null
-                    : new DemandReporter(wanted, config.node().name(), tracker);
+                    : new DemandReporter(wanted, config.node().name(), tracker, node.http());
             reporter = active;
         }
         return active;

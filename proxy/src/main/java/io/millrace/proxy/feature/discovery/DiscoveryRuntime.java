@@ -4,6 +4,7 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.pool.MemberStatus;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
@@ -13,7 +14,6 @@ import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.NodePart;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.control.decision.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class DiscoveryRuntime {
     private final @Nullable SetFiles files;
     private final StaleAlarms alarms;
     private final DepartedOverrides departed;
-    private final RegistryClients clients = new RegistryClients();
+    private final RegistryClients clients;
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-discovery");
     private final AtomicBoolean queued = new AtomicBoolean();
     private final LongAdder applyNanos = new LongAdder();
@@ -79,6 +79,7 @@ final class DiscoveryRuntime {
     DiscoveryRuntime(NodeContext node, StaleAlarms alarms) {
         StateDirectory directory = node.decisions().directory();
         this.node = node;
+        this.clients = new RegistryClients(node.http());
         this.files = directory == null ? null : new SetFiles(directory);
         this.alarms = alarms;
         this.departed = new DepartedOverrides(node);

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.healthcheck.http.OutgoingResponse;
 import java.io.IOException;
-import java.net.http.HttpHeaders;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +20,10 @@ final class JsonResponse implements AutoCloseable {
         void accept(JsonNode item) throws IOException;
     }
 
-    private final HttpHeaders headers;
-    private final TimedBody body;
+    private final OutgoingResponse body;
     private @Nullable JsonParser parser;
 
-    JsonResponse(HttpHeaders headers, TimedBody body) {
-        this.headers = headers;
+    JsonResponse(OutgoingResponse body) {
         this.body = body;
     }
 
@@ -40,7 +38,7 @@ final class JsonResponse implements AutoCloseable {
 
     /** Empty if it is missing. */
     String header(String name) {
-        return headers.firstValue(name).orElse("");
+        return body.head().headers().firstValue(name).orElse("");
     }
 
     /** The next object of a stream; null at its end. */

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
-import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.healthcheck.thread.Backoff;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import java.io.IOException;
@@ -28,12 +29,12 @@ final class SourceThread {
 
     private final DiscoveredSet set;
     private final EndpointSource source;
-    private final long longestWaitNanos;
+    private final Backoff backoff;
     private final Runnable onNews;
     private final LongAdder failures;
     private final ScheduledExecutorService thread;
     private final RandomGenerator random = new SplittableRandom(Seeds.next());
-    private long waitNanos;
+    private long failuresInARow;
     private long failedNanos = NanoClock.now() - STEADY_NANOS;
 
     SourceThread(
@@ -46,8 +47,9 @@ final class SourceThread {
         this.set = set;
         this.source = settings.source().open(confirmEvery, clients);
         // Looking at a file burdens no server, and its repair applies within a second like any change.
-        this.longestWaitNanos =
+        long longestWaitNanos =
                 source instanceof FileSource ? FIRST_WAIT_NANOS : Math.min(LONGEST_WAIT_NANOS, confirmEvery.toNanos());
+        this.backoff = new Backoff(FIRST_WAIT_NANOS, longestWaitNanos);
         this.onNews = onNews;
         this.failures = failures;
         this.thread = OnDemandThread.named("millrace-discovery-" + set.pool());
@@ -91,8 +93,8 @@ final class SourceThread {
             set.onFailure(why);
         }
         long nowNanos = NanoClock.now();
-        waitNanos =
-                nowNanos - failedNanos >= STEADY_NANOS ? FIRST_WAIT_NANOS : Math.min(longestWaitNanos, 2 * waitNanos);
+        failuresInARow = nowNanos - failedNanos >= STEADY_NANOS ? 1 : failuresInARow + 1;
+        long waitNanos = backoff.nanos(failuresInARow);
         failedNanos = nowNanos;
         return random.nextLong(waitNanos / 2, waitNanos);
     }

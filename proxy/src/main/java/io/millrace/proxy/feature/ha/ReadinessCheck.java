@@ -1,21 +1,18 @@
 package io.millrace.proxy.feature.ha;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.healthcheck.http.OutgoingRequest;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +27,17 @@ final class ReadinessCheck {
     /** Longer than a garbage collection, and short enough to replace a frozen node within 3 s. */
     static final Duration TIMEOUT = Duration.ofMillis(1250);
 
-    private final HttpClient client;
-    private final HttpRequest request;
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
+
+    private final String url;
+    private final OutgoingRequest request;
 
     ReadinessCheck(AdminConfig admin) {
-        client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .sslContext(unverified())
-                .build();
-        request = HttpRequest.newBuilder(URI.create(url(admin))).build();
+        url = url(admin);
+        request = new OutgoingHttp()
+                .request(URI.create(url), TIMEOUT, MAX_RESPONSE_BYTES)
+                .tls(unverified())
+                .withoutProxy();
     }
 
     static String url(AdminConfig admin) {
@@ -63,18 +61,17 @@ final class ReadinessCheck {
     /** Returns why the node is not ready, or null if it is. */
     @Nullable
     String problem() throws InterruptedException {
-        Future<HttpResponse<Void>> response = client.sendAsync(request, HttpResponse.BodyHandlers.discarding());
         try {
-            int status = response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).statusCode();
-            return status == 200 ? null : request.uri() + " returned " + status;
-        } catch (TimeoutException late) {
-            return request.uri() + " did not respond within " + TIMEOUT.toMillis() + " ms";
-        } catch (ExecutionException failed) {
-            Throwable cause = failed.getCause();
-            return request.uri()
-                    + (cause instanceof ConnectException ? " refused the connection" : " failed: " + cause);
-        } finally {
-            response.cancel(true);
+            int status = request.send().status();
+            return status == 200 ? null : url + " returned " + status;
+        } catch (IOException failed) {
+            if (failed.getCause() instanceof HttpTimeoutException) {
+                return url + " did not respond within " + TIMEOUT.toMillis() + " ms";
+            }
+            return url
+                    + (failed.getCause() instanceof ConnectException
+                            ? " refused the connection"
+                            : " failed: " + failed.getMessage());
         }
     }
 }

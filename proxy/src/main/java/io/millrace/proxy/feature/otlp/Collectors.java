@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.stats.trace.SpanQueue;
 import java.util.Objects;
 import java.util.function.Function;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
 public final class Collectors implements AutoCloseable {
 
     private final String node;
+    private final OutgoingHttp http;
     private final Supplier<MeterRegistry> meters;
     private final SpanQueue spans = new SpanQueue(this::tellSpans);
     private final CallCounters metersCalls = new CallCounters();
@@ -24,8 +26,9 @@ public final class Collectors implements AutoCloseable {
     private volatile Push spansPush;
 
     /** @param meters of this moment */
-    public Collectors(String node, Supplier<MeterRegistry> meters) {
+    public Collectors(String node, OutgoingHttp http, Supplier<MeterRegistry> meters) {
         this.node = node;
+        this.http = http;
         this.meters = meters;
     }
 
@@ -34,12 +37,14 @@ public final class Collectors implements AutoCloseable {
         if (!Objects.equals(metersTo, nextMetersTo)) {
             metersTo = nextMetersTo;
             metersPush = next(
-                    metersPush, metersTo, to -> new Push("meters", to, metersCalls, new MeterExport(node, to, meters)));
+                    metersPush,
+                    metersTo,
+                    to -> new Push("meters", to, metersCalls, new MeterExport(node, to, http, meters)));
         }
         if (!Objects.equals(spansTo, nextSpansTo)) {
             spansTo = nextSpansTo;
-            spansPush =
-                    next(spansPush, spansTo, to -> new Push("spans", to, spansCalls, new SpanExport(node, to, spans)));
+            spansPush = next(
+                    spansPush, spansTo, to -> new Push("spans", to, spansCalls, new SpanExport(node, to, http, spans)));
         }
     }
 

@@ -1,8 +1,6 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.config.value.SecretHeaders;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -26,13 +24,6 @@ final class ExportHeaders {
      * @param signal {@code TRACES} or {@code METRICS}
      */
     static Map<String, String> of(OtlpConfig collector, String signal, Map<String, String> environment) {
-        Map<String, String> headers = new HashMap<>(EnvironmentProxy.headers(collector.url()));
-        headers.putAll(configured(collector, signal, environment));
-        return headers;
-    }
-
-    private static Map<String, String> configured(
-            OtlpConfig collector, String signal, Map<String, String> environment) {
         if (!collector.headers().byName().isEmpty()) {
             return collector.headers().byName();
         }

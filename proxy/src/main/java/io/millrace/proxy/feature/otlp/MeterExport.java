@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.net.loop.WallClock;
 import io.opentelemetry.exporter.otlp.http.metrics.OtlpHttpMetricExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -20,11 +21,11 @@ final class MeterExport implements Export {
     private final MeterPoints points;
     private final Supplier<MeterRegistry> meters;
 
-    MeterExport(String node, OtlpConfig to, Supplier<MeterRegistry> meters) {
+    MeterExport(String node, OtlpConfig to, OutgoingHttp http, Supplier<MeterRegistry> meters) {
         Map<String, String> headers = ExportHeaders.of(to, "METRICS", System.getenv());
         this.exporter = OtlpHttpMetricExporter.builder()
                 .setEndpoint(to.url().toString())
-                .setTimeout(Push.CALL_SECONDS, TimeUnit.SECONDS)
+                .setComponentLoader(new ExportSender(http, to.url()))
                 .setHeaders(() -> headers)
                 .build();
         this.points = new MeterPoints(Origin.of(node), processStartEpochNanos());

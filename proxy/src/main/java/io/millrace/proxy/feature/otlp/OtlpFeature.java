@@ -31,6 +31,7 @@ public final class OtlpFeature implements Feature {
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new OtlpPart(new Collectors(node.active().config().node().name(), node::metrics), node.inheritance());
+        return new OtlpPart(
+                new Collectors(node.active().config().node().name(), node.http(), node::metrics), node.inheritance());
     }
 }

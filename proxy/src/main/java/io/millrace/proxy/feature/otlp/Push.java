@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.otlp;
 
-import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Rounds;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -42,7 +41,7 @@ final class Push {
 
     Push(String what, OtlpConfig to, CallCounters calls, Export export) {
         this.what = what;
-        this.host = to.url().getHost() + EnvironmentProxy.describe(to.url());
+        this.host = to.url().getHost();
         this.calls = calls;
         this.export = export;
         this.rounds = new Rounds(
@@ -59,13 +58,17 @@ final class Push {
         rounds.wake();
     }
 
-    /** Waits for the result of one request, a little longer than the library so as to get its reason, and counts it. */
+    /** Counts the result of one request. */
     private boolean succeeds(CompletableResultCode result) {
-        boolean taken = result.join(CALL_SECONDS + 2, TimeUnit.SECONDS).isSuccess();
+        boolean taken = result.isSuccess();
         (taken ? calls.taken() : calls.failed()).increment();
         if (!taken && !rounds.ending() && NanoClock.now() - nextLogNanos >= 0) {
             nextLogNanos = NanoClock.now() + LOG_INTERVAL_NANOS;
-            LOG.warn("the collector {} does not take {}: {}", host, what, ExportFailure.describe(result));
+            Throwable failure = result.getFailureThrowable();
+            String reason = failure == null || failure.getCause() == null
+                    ? "unknown error"
+                    : failure.getCause().getMessage();
+            LOG.warn("the collector {} does not take {}: {}", host, what, reason);
         }
         return taken;
     }

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.otlp;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.stats.trace.Span;
 import io.millrace.proxy.stats.trace.SpanQueue;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Requests as spans, for a collector. */
@@ -16,11 +16,11 @@ final class SpanExport implements Export {
     private final SpanMaker maker;
     private final SpanQueue spans;
 
-    SpanExport(String node, OtlpConfig to, SpanQueue spans) {
+    SpanExport(String node, OtlpConfig to, OutgoingHttp http, SpanQueue spans) {
         Map<String, String> headers = ExportHeaders.of(to, "TRACES", System.getenv());
         this.exporter = OtlpHttpSpanExporter.builder()
                 .setEndpoint(to.url().toString())
-                .setTimeout(Push.CALL_SECONDS, TimeUnit.SECONDS)
+                .setComponentLoader(new ExportSender(http, to.url()))
                 .setHeaders(() -> headers)
                 .build();
         this.maker = new SpanMaker(Origin.of(node));

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node.admin;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
@@ -13,7 +14,6 @@ import io.millrace.proxy.control.admin.Tokens;
 import io.millrace.proxy.control.admin.Turns;
 import io.millrace.proxy.control.admin.Unsent;
 import io.millrace.proxy.control.admin.Work;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.SideLoop;
 import io.millrace.proxy.net.loop.Transport;

@@ -28,7 +28,7 @@ public record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scope
     private static final String WHOLE_LISTENER = "";
 
     /** @param route its host and path as in the configuration */
-    record Name(String listener, String route) {}
+    public record Name(String listener, String route) {}
 
     public RouteTallies next(Config config) {
         Map<Name, Tally> next = new LinkedHashMap<>();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.ReservedPort;
 import io.netty.pkitesting.CertificateBuilder;
@@ -73,7 +74,8 @@ class AcmeClientIT {
                 new AcmeConfig(URI.create(base + "/directory"), null, List.of(), null, List.of(Challenge.Type.HTTP_01));
         AcmeCa.OrderRequest request = new AcmeCa.OrderRequest("a.test", AccountKey.generate(0), replaces, 0);
         return catchThrowableOfType(
-                OrderException.class, () -> new AcmeClient(config, name -> null).order(request, challenge -> {}));
+                OrderException.class,
+                () -> new AcmeClient(config, new OutgoingHttp(), name -> null).order(request, challenge -> {}));
     }
 
     @Test

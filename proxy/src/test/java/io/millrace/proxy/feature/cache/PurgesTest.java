@@ -3,11 +3,11 @@ package io.millrace.proxy.feature.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.Edit;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;

@@ -4,6 +4,7 @@ import static io.millrace.proxy.feature.discovery.ScriptedRegistry.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class ConsulSourceTest {
     private EndpointSource source(Path token) {
         return new SourceConfig.OfConsul(
                         new SourceConfig.Server(agent.url(), token, null), "pay", "v 2&", "east", "zone", null)
-                .open(Duration.ofSeconds(10), new RegistryClients());
+                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.millrace.proxy.feature.discovery.ScriptedRegistry.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.name.NamePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ class KubernetesSourceTest {
         Path token = Files.writeString(directory.resolve("token"), "first\n");
         return new SourceConfig.OfKubernetes(
                         new SourceConfig.Server(api.url(), token, null), "prod", "shop", port, families)
-                .open(Duration.ofSeconds(10), new RegistryClients());
+                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()));
     }
 
     private EndpointSource source() throws IOException {
@@ -177,9 +178,9 @@ class KubernetesSourceTest {
     @Test
     void aSilentResponseEndsAtItsDeadline() throws Exception {
         api.fallSilent("{'type':");
-        try (JsonResponse response = new RegistryClients()
+        try (JsonResponse response = new RegistryClients(new OutgoingHttp())
                 .get(new SourceConfig.Server(api.url(), null, null), "/", "A:", Duration.ofSeconds(2))) {
-            assertThatThrownBy(response::next).hasMessage("the server has gone silent");
+            assertThatThrownBy(response::next).hasMessage("timed out");
         }
     }
 

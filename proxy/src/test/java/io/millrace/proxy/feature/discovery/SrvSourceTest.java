@@ -4,6 +4,7 @@ import static io.millrace.proxy.feature.discovery.ScriptedRegistry.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.ReservedPort;
@@ -113,7 +114,7 @@ class SrvSourceTest {
         NamePolicy dns = new NamePolicy(
                 List.of(), NamePolicy.Families.IPV4_FIRST, Duration.ofSeconds(20), second, second, second);
         return new SourceConfig.OfSrv(NAME, List.of(address), port, dns)
-                .open(Duration.ofSeconds(10), new RegistryClients());
+                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()));
     }
 
     @Test

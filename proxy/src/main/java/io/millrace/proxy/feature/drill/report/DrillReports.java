@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.drill.report;
 
-import io.millrace.proxy.control.decision.OnDemandThread;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.Drill;

@@ -12,7 +12,7 @@ public final class JwtFeature implements Feature {
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new JwtPart(node.inheritance());
+        return new JwtPart(node.inheritance(), node.http());
     }
 
     @Override

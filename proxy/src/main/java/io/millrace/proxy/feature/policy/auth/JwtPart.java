@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.policy.auth;
 
 import io.micrometer.core.instrument.Tags;
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.control.FeaturePart;
@@ -45,11 +47,13 @@ final class JwtPart implements FeaturePart, UpgradePart {
 
     private final Map<TokenRefusal, LongAdder> refusals = new ConcurrentHashMap<>();
     private final Inheritance inheritance;
+    private final OutgoingHttp http;
     private Set<KeySource> active = Set.of();
     private @Nullable ExecutorService threads;
     private @Nullable TokenChecks checks;
 
-    JwtPart(Inheritance inheritance) {
+    JwtPart(Inheritance inheritance, OutgoingHttp http) {
+        this.http = http;
         this.inheritance = inheritance;
     }
 
@@ -64,7 +68,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
                 .collect(Collectors.toSet());
         if (!sources.isEmpty() && checks == null) {
             Runtime runtime = Runtime.getRuntime();
-            threads = HelperThreads.pool("millrace-jwt", HelperThreads.forComputing(), TokenChecks.MAX_PENDING);
+            threads = OnDemandThread.pool("millrace-jwt", PasswordChecks.COMPUTING_THREADS, TokenChecks.MAX_PENDING);
             checks = new TokenChecks(threads, WallClock.source(), Math.min(MAX_CACHE_BYTES, runtime.maxMemory() / 16));
         }
         for (KeySource source : sources) {
@@ -74,7 +78,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
                                         !other.source().location().equals(source.location()))
                                 .thenComparingDouble(WatchedKeys::ageSeconds))
                         .orElse(null);
-                watched.put(source, new WatchedKeys(source, earlier, NanoClock::now));
+                watched.put(source, new WatchedKeys(source, earlier, http, NanoClock::now));
             }
         }
         DOWNLOAD.take(inheritance, download -> watched.values().forEach(keys -> keys.inherit(download)));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PasswordChecks {
+    /** The size of a pool that verifies credentials. It leaves at least half of the cores to the workers. */
+    static final int COMPUTING_THREADS =
+            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+
     /** A check that has waited this long for a thread is given up. */
     static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -35,7 +40,7 @@ final class PasswordChecks {
     private static final Duration CACHED_FOR = Duration.ofMinutes(10);
 
     static final PasswordChecks SHARED =
-            new PasswordChecks(HelperThreads.pool("millrace-passwords", HelperThreads.forComputing(), MAX_QUEUED));
+            new PasswordChecks(OnDemandThread.pool("millrace-passwords", COMPUTING_THREADS, MAX_QUEUED));
 
     enum Result {
         VALID,

@@ -1,12 +1,16 @@
 package io.millrace.proxy.feature.policy.auth;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.healthcheck.http.OutgoingResponse;
+import io.millrace.healthcheck.thread.Backoff;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.schema.Refused;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -27,15 +31,14 @@ final class WatchedKeys implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchedKeys.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Backoff RETRY = new Backoff(TimeUnit.MILLISECONDS.toNanos(250), TimeUnit.SECONDS.toNanos(10));
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final KeySource source;
     private final LongSupplier clock;
     private final LongAdder failures;
-    private final ThreadGroup group = new ThreadGroup("millrace-jwt-keys");
-    private final ScheduledThreadPoolExecutor reader;
+    private final OutgoingHttp http;
+    private final ScheduledExecutorService reader = OnDemandThread.named("millrace-jwt-keys");
 
     private volatile KeySet keys;
 
@@ -51,12 +54,13 @@ final class WatchedKeys implements AutoCloseable {
     private long demandedNanos;
 
     // Owned by the reader.
-    private long retryNanos = FIRST_RETRY_NANOS;
+    private long failuresInARow;
     private long warnedNanos;
     private boolean warned;
 
     /** @param earlier one for the same file or URL with other settings, whose keys and counts this one continues */
-    WatchedKeys(KeySource source, @Nullable WatchedKeys earlier, LongSupplier clock) {
+    WatchedKeys(KeySource source, @Nullable WatchedKeys earlier, OutgoingHttp http, LongSupplier clock) {
+        this.http = http;
         this.source = source;
         this.clock = clock;
         long nowNanos = clock.getAsLong();
@@ -71,12 +75,6 @@ final class WatchedKeys implements AutoCloseable {
             keys = source.location() instanceof KeyLocation.File file ? file.keys() : KeySet.EMPTY;
             confirmedNanos = nowNanos;
         }
-        reader = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(group, task, group.getName());
-            thread.setDaemon(true);
-            return thread;
-        });
-        reader.setRemoveOnCancelPolicy(true);
     }
 
     KeySource source() {
@@ -147,15 +145,15 @@ final class WatchedKeys implements AutoCloseable {
     }
 
     private void read() {
-        long delayNanos = Math.min(retryNanos, source.refresh().toNanos());
-        retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
+        long delayNanos =
+                Math.min(RETRY.nanos(++failuresInARow), source.refresh().toNanos());
         try {
             use(
                     source.location() instanceof KeyLocation.File file
                             ? KeyParser.file(file.path())
                             : download(((KeyLocation.Url) source.location()).uri()));
             delayNanos = source.refresh().toNanos();
-            retryNanos = FIRST_RETRY_NANOS;
+            failuresInARow = 0;
         } catch (IOException | IllegalArgumentException failed) {
             fail(String.valueOf(failed.getMessage()));
         } catch (RuntimeException unexpected) {
@@ -168,15 +166,17 @@ final class WatchedKeys implements AutoCloseable {
     }
 
     private KeySet download(URI url) throws IOException, InterruptedException {
-        try {
-            String text = JwksDownload.get(url, source.trusted(), TIMEOUT);
+        try (OutgoingResponse response = http.request(url, TIMEOUT, KeyLocation.MAX_KIBIBYTES * 1024L)
+                .header("Accept", "application/json, application/jwk-set+json")
+                .trusting(source.trusted())
+                .open()) {
+            if (response.status() != 200) {
+                throw new IOException(response.describeStatus());
+            }
+            String text = response.text();
             KeySet read = KeyParser.published(text);
             jwks = text;
             return read;
-        } finally {
-            // Java 17 cannot close an HTTP client. This ends its thread, which closes its connection.
-            group.interrupt();
-            Thread.interrupted();
         }
     }
 

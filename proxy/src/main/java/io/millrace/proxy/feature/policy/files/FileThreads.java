@@ -1,9 +1,8 @@
 package io.millrace.proxy.feature.policy.files;
 
-import java.util.concurrent.LinkedBlockingQueue;
+import io.millrace.healthcheck.thread.OnDemandThread;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,10 +20,7 @@ final class FileThreads {
     /** Bounds the memory of small files that are read and wait for a busy event loop. */
     private static final int MAX_UNDELIVERED = 256;
 
-    private static final long IDLE_SECONDS = 10;
-
-    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
-            THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), FileThreads::newThread);
+    private final Executor executor = OnDemandThread.pool("millrace-files", THREADS, Integer.MAX_VALUE);
     private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
     private final Semaphore undelivered = new Semaphore(MAX_UNDELIVERED);
     private final Semaphore openFiles;
@@ -34,13 +30,6 @@ final class FileThreads {
     FileThreads(int maxOpenFiles) {
         this.openFiles = new Semaphore(maxOpenFiles);
         this.maxOpenFiles = maxOpenFiles;
-        executor.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "millrace-files");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Takes a place for a {@link #lookUp}, which must follow. Returns false at the limit. */

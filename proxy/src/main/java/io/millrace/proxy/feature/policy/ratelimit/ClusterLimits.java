@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
@@ -8,7 +9,6 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.control.FeaturePart;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

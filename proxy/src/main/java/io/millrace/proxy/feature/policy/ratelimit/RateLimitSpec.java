@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Quantities;
@@ -13,7 +14,6 @@ import io.millrace.proxy.config.value.KeyOn;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.decision.OnDemandThread;
 import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.Scope;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.traffic.policy.LimitKey;

@@ -3,8 +3,8 @@ package io.millrace.proxy.feature.policy.auth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.UpgradedNode;
 import io.millrace.proxy.testing.Answers;
@@ -31,9 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +63,12 @@ final class JwtAuthIT {
     void startBackends() throws Exception {
         app = RecordingBackend.start(BackendScript.http(request ->
                 Answers.ok(request.fields().all("X-User") + request.text(), "Cache-Control: max-age=60\r\n")));
-        provider = RecordingBackend.start(BackendScript.ok(TestSigner.jwks(FIRST)));
+        provider = RecordingBackend.start(publishing(TestSigner.jwks(FIRST)));
+    }
+
+    /** Closes each connection, because a new script applies only to new ones. */
+    private static BackendScript publishing(String body) {
+        return BackendScript.once(Answers.ok(body, "Connection: close\r\n"));
     }
 
     @AfterEach
@@ -174,7 +181,7 @@ final class JwtAuthIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "rate-limit: { by: { claim: sub }, rate: 1/h }"})
     void aRateLimitByClaimFollowsAuthentication(String ofListener) throws Exception {
-        provider.script(BackendScript.ok(TestSigner.jwks(FIRST, SECOND)));
+        provider.script(publishing(TestSigner.jwks(FIRST, SECOND)));
         node = TestNode.start("""
           listeners:
             - name: web
@@ -275,7 +282,7 @@ final class JwtAuthIT {
 
     @Test
     void theResponseCacheDoesNotShareAResponseBetweenUsers() throws Exception {
-        provider.script(BackendScript.ok(TestSigner.jwks(FIRST, SECOND)));
+        provider.script(publishing(TestSigner.jwks(FIRST, SECOND)));
         start("");
 
         assertThat(get("/cached", ANN).body()).isEqualTo("[ann]");
@@ -286,7 +293,7 @@ final class JwtAuthIT {
     void aNewKeyIsFetchedAtOnceButAFloodOfUnknownOnesIsNot() throws Exception {
         start("");
         assertThat(status(ANN)).isEqualTo(200);
-        provider.script(BackendScript.ok(TestSigner.jwks(FIRST, SECOND)));
+        provider.script(publishing(TestSigner.jwks(FIRST, SECOND)));
         assertThat(status(BOB)).isEqualTo(200);
 
         long startNanos = System.nanoTime();
@@ -307,16 +314,16 @@ final class JwtAuthIT {
     @Test
     @ExpectedLog("jwt keys .*: no usable key")
     void aWithdrawnKeyInvalidatesItsCachedTokens() throws Exception {
-        provider.script(BackendScript.ok(TestSigner.jwks(FIRST, SECOND)));
+        provider.script(publishing(TestSigner.jwks(FIRST, SECOND)));
         start(", refresh: 100ms");
         assertThat(List.of(status(ANN), status(BOB))).containsOnly(200);
 
-        provider.script(BackendScript.ok(TestSigner.jwks(SECOND)));
+        provider.script(publishing(TestSigner.jwks(SECOND)));
         Await.until("the first key is gone", () -> status(ANN) == 401);
         assertThat(status(BOB)).isEqualTo(200);
         assertThat(node.meter("millrace.jwt.signature.checks")).isEqualTo(2);
 
-        provider.script(BackendScript.ok(TestSigner.jwks()));
+        provider.script(publishing(TestSigner.jwks()));
         Await.until("all keys are gone", () -> status(BOB) == 503);
     }
 
@@ -325,7 +332,7 @@ final class JwtAuthIT {
     void anOutageKeepsTheKeysAlsoAcrossAReload() throws Exception {
         start(", refresh: 100ms");
         assertThat(status(ANN)).isEqualTo(200);
-        provider.script(BackendScript.ok("<html>maintenance</html>"));
+        provider.script(publishing("<html>maintenance</html>"));
         Await.until("two failed reads", () -> failures() >= 2);
         assertThat(CapturedLog.attached().lines())
                 .filteredOn(line -> line.message().contains("not a JWKS"))
@@ -339,7 +346,7 @@ final class JwtAuthIT {
         assertThat(node.meter("millrace.jwt.signature.checks")).isEqualTo(2);
         assertThat(failures()).isGreaterThanOrEqualTo(2);
 
-        provider.script(BackendScript.ok(TestSigner.jwks(FIRST, SECOND)));
+        provider.script(publishing(TestSigner.jwks(FIRST, SECOND)));
         provider.comeBack();
         Await.until("the new key", () -> node.meter("millrace.jwt.keys") == 2);
     }
@@ -354,7 +361,7 @@ final class JwtAuthIT {
         assertThat(problems())
                 .containsExactly("CRITICAL jwt keys " + url() + ": status 500; requests with a token get 503");
 
-        provider.script(BackendScript.ok(TestSigner.jwks(FIRST)));
+        provider.script(publishing(TestSigner.jwks(FIRST)));
         Await.until(Duration.ofSeconds(30), () -> "the keys", () -> status(ANN) == 200);
         Await.until("no problem", () -> problems().isEmpty());
     }
@@ -427,20 +434,31 @@ final class JwtAuthIT {
         Await.until(
                 "the threads end",
                 () -> Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread ->
-                                !before.contains(thread) && thread.getName().matches("millrace-jwt.*|HttpClient.*")));
+                        .noneMatch(thread -> !before.contains(thread)
+                                && thread.getName().matches("millrace-(jwt|http).*|HttpClient.*")));
         assertThat(node.meters()).doesNotContain("millrace.jwt");
     }
 
     @Test
-    void aDownloadIsLimitedInTimeAndSize() {
-        URI url = URI.create(url());
-        provider.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{"));
-        assertThatThrownBy(() -> JwksDownload.get(url, List.of(), Duration.ofMillis(200)))
-                .hasMessage("no complete response in time");
+    @ExpectedLog("jwt keys")
+    void aDownloadIsLimitedInSize() {
+        provider.script(publishing("x".repeat(KeyLocation.MAX_KIBIBYTES * 1024 + 1)));
+        assertThat(failureOfADownload()).isEqualTo("the response is larger than 1024 KiB");
+    }
 
-        provider.script(BackendScript.ok("x".repeat(KeyLocation.MAX_KIBIBYTES * 1024 + 1)));
-        assertThatThrownBy(() -> JwksDownload.get(url, List.of(), Duration.ofSeconds(30)))
-                .hasMessageContaining("larger than 1024 KiB");
+    @Test
+    @Tag("lab")
+    @ExpectedLog("jwt keys")
+    void aDownloadIsLimitedInTime() {
+        provider.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{"));
+        assertThat(failureOfADownload()).isEqualTo("timed out");
+    }
+
+    private String failureOfADownload() {
+        KeySource source = new KeySource(new KeyLocation.Url(URI.create(url())), List.of(), Duration.ofHours(1));
+        try (WatchedKeys keys = new WatchedKeys(source, null, new OutgoingHttp(), System::nanoTime)) {
+            keys.demand(KeySet.EMPTY).orTimeout(30, TimeUnit.SECONDS).join();
+            return keys.report().failure();
+        }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -54,7 +55,8 @@ final class TokenChecksTest {
         write(text);
         Path file = directory.resolve("keys");
         KeyLocation location = new KeyLocation.File(file, KeyParser.file(file));
-        keys = new WatchedKeys(new KeySource(location, List.of(), Duration.ofHours(1)), null, nanos::get);
+        keys = new WatchedKeys(
+                new KeySource(location, List.of(), Duration.ofHours(1)), null, new OutgoingHttp(), nanos::get);
     }
 
     private static TokenBytes bytes(String token) {

@@ -1,4 +1,4 @@
-package io.millrace.proxy.net.tls;
+package io.millrace.healthcheck.http;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -11,10 +11,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** The TLS context of an HTTPS client that trusts only the CAs of a {@code ca-file}. */
 @NullMarked
-public final class TrustedCas {
+final class TrustedCas {
     private TrustedCas() {}
 
-    public static SSLContext context(List<Certificate> trusted) {
+    static SSLContext context(List<Certificate> trusted) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
