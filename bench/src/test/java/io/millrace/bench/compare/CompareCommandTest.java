@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,9 +123,15 @@ class CompareCommandTest {
                 .hasMessageStartingWith("@HTPP@ has no value");
     }
 
+    /** Runs the real HAProxy, for its build options. */
+    @Test
+    @Tag("lab")
+    void haproxyTakesBulkOverTcp() {
+        assertThat(Peer.HAPROXY.has(Door.TCP_BULK)).isTrue();
+    }
+
     @Test
     void bulkGoesThroughThePlainDoorWhereThereIsNoOther() {
-        assertThat(Peer.HAPROXY.has(Door.TCP_BULK)).isTrue();
         assertThat(JavaPeer.UNDERTOW.has(Door.HTTP_BULK)).isTrue();
         assertThat(JavaPeer.UNDERTOW.has(Door.TCP_BULK)).isFalse();
     }

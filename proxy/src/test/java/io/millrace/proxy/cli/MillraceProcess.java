@@ -95,7 +95,8 @@ public final class MillraceProcess implements AutoCloseable {
     }
 
     public void signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+        // The shell has its own kill; a minimal system lacks the program.
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .waitFor();

@@ -62,6 +62,11 @@ final class TarballIT {
     }
 
     @Test
+    void listsTheLicensesOfItsLibraries() {
+        assertThat(home.resolve("THIRD-PARTY-LICENSES")).content().contains("Logback", "BoringSSL");
+    }
+
+    @Test
     void hasExamplesThatLoad() throws Exception {
         assertThat(Shell.HOST.run("cd \"$1/examples\"; ../bin/millrace check millrace.yaml", home))
                 .contains("millrace.yaml");
