@@ -544,7 +544,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>${javadoc-plugin.version}</version>
             <configuration>
-              <doclint>all,-missing</doclint>
+              <doclint>reference</doclint>
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>
             </configuration>

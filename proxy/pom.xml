@@ -370,9 +370,11 @@
               <exportAntProperties>true</exportAntProperties>
               <target>
                 <!-- Git must not search upwards: unpacked sources may lie inside another repository. -->
-                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false"
+                <!-- Through a shell, because Ant logs an error if the program itself is missing. -->
+                <exec executable="sh" dir="${project.basedir}/.." failifexecutionfails="false"
                       outputproperty="git.output" errorproperty="git.error" resultproperty="git.exit">
-                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                  <arg value="-c"/>
+                  <arg value="git --git-dir=.git describe --always --dirty --abbrev=8 '--exclude=*'"/>
                 </exec>
                 <condition property="millrace.commit" value="${git.output}" else="unknown">
                   <equals arg1="${git.exit}" arg2="0"/>
