@@ -5,11 +5,9 @@ import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.YamlTree;
 import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.value.Sha256;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +49,7 @@ public final class ConfigText {
     public String sha256() {
         String known = sha256;
         if (known == null) {
-            known = sha256(bytes);
+            known = Sha256.hex(bytes);
             sha256 = known;
         }
         return known;
@@ -60,15 +58,7 @@ public final class ConfigText {
     /** The hash of what a file holds now; null if it cannot be read as a configuration. */
     public static String sha256OrNull(Path file) {
         byte[] content = ConfigFile.bytesOrNull(file, new Reading(file.toString(), Map.of()));
-        return content == null ? null : sha256(content);
-    }
-
-    private static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every JDK", e);
-        }
+        return content == null ? null : Sha256.hex(content);
     }
 
     /**

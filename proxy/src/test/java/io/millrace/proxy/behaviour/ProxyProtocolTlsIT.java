@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
 import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
 import io.millrace.proxy.net.proxyprotocol.SslTlv;
+import io.millrace.proxy.net.proxyprotocol.SslTlvs;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -104,8 +105,8 @@ class ProxyProtocolTlsIT {
         assertThat(ProxyHeaders.of(backend.connection(0)).source()).isEqualTo(CLIENT);
         assertThat(told.authority()).asString().isEqualTo("shop.test");
         assertThat(told.uniqueId()).asString().isEqualTo("id-1");
-        assertThat(SslTlv.textOrNull(told.ssl(), SslTlv.VERSION)).isEqualTo("TLSv1.3");
-        assertThat(SslTlv.textOrNull(told.ssl(), SslTlv.CIPHER)).startsWith("TLS_");
+        assertThat(SslTlvs.textOrNull(told.ssl(), SslTlv.VERSION)).isEqualTo("TLSv1.3");
+        assertThat(SslTlvs.textOrNull(told.ssl(), SslTlv.CIPHER)).startsWith("TLS_");
         assertThat(told.ssl()).as("no certificate of the client").startsWith(1, 0, 0, 0, 1);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
 import io.millrace.proxy.net.proxyprotocol.SslTlv;
+import io.millrace.proxy.net.proxyprotocol.SslTlvs;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -195,8 +196,8 @@ final class ProxyProtocolLabIT {
         ProxyTlvs told = ProxyHeaders.of(backend.connection(0)).tlvs();
         assertThat(told.authority()).asString().isEqualTo("shop.example");
         assertThat(told.alpn()).asString().isEqualTo("http/1.1");
-        assertThat(SslTlv.textOrNull(told.ssl(), SslTlv.VERSION)).isEqualTo("TLSv1.3");
-        assertThat(SslTlv.textOrNull(told.ssl(), SslTlv.CIPHER)).startsWith("TLS_");
+        assertThat(SslTlvs.textOrNull(told.ssl(), SslTlv.VERSION)).isEqualTo("TLSv1.3");
+        assertThat(SslTlvs.textOrNull(told.ssl(), SslTlv.CIPHER)).startsWith("TLS_");
     }
 
     /** HTTP/2 may follow in clear text then, as the client has agreed on it with HAProxy. */

@@ -49,9 +49,4 @@ public final class HashMembers {
     int size() {
         return indexes.length;
     }
-
-    /** Whether all weights are the same. */
-    boolean even() {
-        return IntStream.of(weights).allMatch(weight -> weight == weights[0]);
-    }
 }

@@ -13,9 +13,6 @@ import java.util.stream.IntStream;
  */
 public final class Rendezvous implements Balancer {
 
-    /** How many endpoints a pool may name: what looks at all of them costs some 80 ns, and above that a table is cheaper. */
-    public static final int MOST_INDEXES = 16;
-
     /*
      * A lot is -ln(u) / weight of a hash u of key and identity from 0 to 1, the smallest one wins: a heavier index is as if there were more of it.
      *

@@ -10,6 +10,7 @@ import io.millrace.healthcheck.name.NameCounters;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.name.Names;
 import io.millrace.healthcheck.probe.Wire;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
@@ -26,9 +27,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,7 +51,6 @@ public final class HostNames implements AutoCloseable {
 
     private static final int MAX_LINES = 20;
     private static final int MAX_ADDRESSES_SHOWN = 64;
-    private static final long IDLE_SECONDS = 10;
     private static final long WATCH_MILLIS = 1000;
 
     private final Names names;
@@ -60,7 +59,7 @@ public final class HostNames implements AutoCloseable {
     private final Runnable onChange;
     private final Supplier<Collection<Pool>> pools;
     private final FailingNames failing;
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread = OnDemandThread.named("millrace-names");
     private final AtomicBoolean changed = new AtomicBoolean();
     private volatile Map<String, Set<String>> poolsByName = Map.of();
     private Set<String> complaints = Set.of();
@@ -78,9 +77,6 @@ public final class HostNames implements AutoCloseable {
         this.pools = pools;
         this.onChange = onChange;
         this.failing = new FailingNames(health);
-        this.thread = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "millrace-names"));
-        thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        thread.allowCoreThreadTimeOut(true);
         this.names = new Names(health.wire(), NanoClock::now, seed, new News());
     }
 
@@ -236,8 +232,6 @@ public final class HostNames implements AutoCloseable {
                     changed.set(false);
                     runLogged(onChange);
                 });
-            } catch (RejectedExecutionException closedMeanwhile) {
-                LOG.debug("closed before a change of addresses could be put in force");
             } catch (OutOfMemoryError lacking) {
                 // This is how Java says that the system grants no further thread.
                 changed.set(false);

@@ -1,9 +1,8 @@
 package io.millrace.proxy.backend.session;
 
+import io.millrace.proxy.config.value.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
 /**
@@ -23,7 +22,7 @@ public record HashSecret(long first, long second) {
 
     /** The number of an authority, by its certificates. Who does not know them cannot tell it. */
     public static long numberOf(byte[] authority) {
-        return digest(authority).getLong();
+        return ByteBuffer.wrap(Sha256.of(authority)).getLong();
     }
 
     /**
@@ -33,16 +32,9 @@ public record HashSecret(long first, long second) {
      * and from those who see the tables only, not from members.
      */
     public static HashSecret of(String cluster, long authority) {
-        ByteBuffer result = digest((PURPOSE + cluster + '\n' + authority).getBytes(StandardCharsets.UTF_8));
+        ByteBuffer result =
+                ByteBuffer.wrap(Sha256.of((PURPOSE + cluster + '\n' + authority).getBytes(StandardCharsets.UTF_8)));
         return new HashSecret(result.getLong(), result.getLong());
-    }
-
-    private static ByteBuffer digest(byte[] of) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(of));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every JDK", e);
-        }
     }
 
     @Override

@@ -13,10 +13,6 @@ public final class BusyUpstreams {
     private LoneUpstream first;
     private int size;
 
-    public int size() {
-        return size;
-    }
-
     void add(LoneUpstream connection) {
         assert connection.busyAmong == null;
         connection.busyAmong = this;

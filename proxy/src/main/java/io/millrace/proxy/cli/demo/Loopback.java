@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.demo;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -26,10 +27,6 @@ final class Loopback {
 
     /** Threads that do not keep the process alive. */
     static ThreadFactory daemon(String name) {
-        return task -> {
-            Thread thread = new Thread(task, "demo-" + name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return OnDemandThread.daemons("demo-" + name);
     }
 }

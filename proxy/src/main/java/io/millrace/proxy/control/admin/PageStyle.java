@@ -1,10 +1,9 @@
 package io.millrace.proxy.control.admin;
 
+import io.millrace.proxy.config.value.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -22,9 +21,9 @@ public final class PageStyle {
         try (InputStream in = PageStyle.class.getResourceAsStream("report.css")) {
             byte[] css = Objects.requireNonNull(in).readAllBytes();
             STYLE = new String(css, StandardCharsets.UTF_8);
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(css);
+            byte[] hash = Sha256.of(css);
             STYLE_SOURCE = "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
-        } catch (IOException | NoSuchAlgorithmException e) {
+        } catch (IOException e) {
             throw new IllegalStateException("report.css cannot be read", e);
         }
     }

@@ -1,10 +1,10 @@
 package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.Sha256;
 import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -57,7 +57,7 @@ public final class Tokens {
                 length >= SHORTEST && length <= LONGEST,
                 "line " + number + ": a token of " + length + " characters (expected: " + SHORTEST + " to " + LONGEST
                         + ", as from: openssl rand -hex 32)");
-        return new Token(parts.group(1), digest(parts.group(2)));
+        return new Token(parts.group(1), Sha256.of(parts.group(2).getBytes(StandardCharsets.UTF_8)));
     }
 
     private static void expect(boolean fine, String problem) {
@@ -83,7 +83,7 @@ public final class Tokens {
 
     /** Who has a token; null for nobody. Time: the same for each token, whatever is right about it. */
     String ownerOrNull(String token) {
-        byte[] shown = digest(token);
+        byte[] shown = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
         String owner = null;
         for (Token each : tokens) {
             if (MessageDigest.isEqual(each.digest(), shown)) {
@@ -91,13 +91,5 @@ public final class Tokens {
             }
         }
         return owner;
-    }
-
-    private static byte[] digest(String token) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every JDK", e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.admin;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.admin.Lane.Task;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -53,11 +54,8 @@ public final class Work implements AutoCloseable {
         this.cpuClock = cpuClock;
         orders = new Lane(new Budget(PERCENT_FOR_ORDERS, clock.getAsLong()));
         questions = new Lane(new Budget(PERCENT_FOR_QUESTIONS, clock.getAsLong()));
-        thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread made = new Thread(task, threadName);
-            made.setDaemon(true);
-            return made;
-        });
+        thread = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), OnDemandThread.daemons(threadName));
         thread.prestartCoreThread();
     }
 

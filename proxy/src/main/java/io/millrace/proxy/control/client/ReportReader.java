@@ -6,16 +6,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamReadException;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.control.report.Words;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,11 +24,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ReportReader {
 
-    public static final ObjectMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+    public static final ObjectMapper MAPPER = JsonMappers.builder()
             .withConfigOverride(List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
             .addHandler(new Constants())
-            .addModule(new SimpleModule().addDeserializer(Instant.class, new Instants()))
             .build();
 
     private ReportReader() {}
@@ -84,13 +78,6 @@ public final class ReportReader {
                     .filter(constant -> Words.word((Enum<?>) constant).equals(word))
                     .findFirst()
                     .orElse(null);
-        }
-    }
-
-    private static final class Instants extends JsonDeserializer<Instant> {
-        @Override
-        public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
-            return Instant.parse(in.getText());
         }
     }
 }

@@ -1,19 +1,17 @@
 package io.millrace.proxy.feature.acme;
 
+import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
-import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 
 /** Makes, encodes and hashes keys with the JDK alone, so that serving stored certificates loads no library. */
@@ -50,11 +48,7 @@ final class AcmeKeys {
 
     /** In lower-case hexadecimal. */
     static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Sha256.hex(bytes);
     }
 
     static String sha256(String text) {

@@ -8,10 +8,8 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.schema.Extensions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.millrace.proxy.config.value.Sha256;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -50,10 +48,6 @@ final class RouteIds {
                 .toList();
         String bypass = cache.bypass().isEmpty() ? "" : "\n" + cache.bypass();
         byte[] text = (listener + "\n" + route.match() + "\n" + edits + bypass).getBytes(UTF_8);
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return Sha256.hex(text).substring(0, 32);
     }
 }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.healthcheck.http.OutgoingResponse;
+import io.millrace.proxy.config.value.JsonMappers;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads a JSON response one object at a time, so that a large one is never held whole. Threading: one thread. */
 @NullMarked
 final class JsonResponse implements AutoCloseable {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
-
     /** Takes the items of an array. */
     interface ItemReader {
         void accept(JsonNode item) throws IOException;
@@ -30,7 +28,7 @@ final class JsonResponse implements AutoCloseable {
     /** The message of a Kubernetes Status, else the text itself. */
     static String messageOf(String text) {
         try {
-            return MAPPER.readTree(text).path("message").asText(text);
+            return JsonMappers.SHARED.readTree(text).path("message").asText(text);
         } catch (JacksonException notJson) {
             return text;
         }
@@ -56,7 +54,7 @@ final class JsonResponse implements AutoCloseable {
     /** Reads a response that is an object with the array {@code items}, and returns its member {@code metadata}. */
     JsonNode readList(ItemReader reader) throws IOException {
         require(advance() == JsonToken.START_OBJECT);
-        JsonNode metadata = MAPPER.missingNode();
+        JsonNode metadata = JsonMappers.SHARED.missingNode();
         boolean hasItems = false;
         while (advance() == JsonToken.FIELD_NAME) {
             String name = parser().currentName();
@@ -84,7 +82,7 @@ final class JsonResponse implements AutoCloseable {
     /** Created late, because it reads the first bytes, which a quiet watch does not send. */
     private JsonParser parser() throws IOException {
         if (parser == null) {
-            parser = MAPPER.createParser(body);
+            parser = JsonMappers.SHARED.createParser(body);
         }
         return parser;
     }
@@ -100,7 +98,7 @@ final class JsonResponse implements AutoCloseable {
 
     private JsonNode value() throws IOException {
         try {
-            return MAPPER.readTree(parser());
+            return JsonMappers.SHARED.readTree(parser());
         } catch (JacksonException e) {
             throw malformed();
         }

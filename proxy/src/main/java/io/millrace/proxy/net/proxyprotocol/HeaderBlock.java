@@ -34,10 +34,6 @@ final class HeaderBlock {
 
     private HeaderBlock() {}
 
-    static boolean beginsWith(byte first) {
-        return first == SIGNATURE[0];
-    }
-
     /** What the last of {@code length} bytes says, at most {@link #FIXED_BYTES}; null as long as it may become a header. */
     static ProxyRefusal refusalOrNull(byte[] bytes, int length) {
         byte last = bytes[length - 1];

@@ -2,7 +2,6 @@ package io.millrace.proxy.net.proxyprotocol;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /**
  * The value of the extension that tells of TLS: flags, the result of verifying the client's certificate, and extensions within.
@@ -65,19 +64,5 @@ public final class SslTlv {
     /** Whether a value says that the client's connection was over TLS. */
     static boolean overTls(byte[] value) {
         return (value[0] & CLIENT_SSL) != 0;
-    }
-
-    /** The text of an extension within a value; null when there is none. */
-    public static String textOrNull(byte[] value, int type) {
-        int at = FIXED_BYTES;
-        while (at < value.length) {
-            int length = TlvSection.shortAt(value, at + 1);
-            int from = at + ProxyTlvs.TLV_HEAD_BYTES;
-            if (value[at] == type) {
-                return new String(Arrays.copyOfRange(value, from, from + length), StandardCharsets.UTF_8);
-            }
-            at = from + length;
-        }
-        return null;
     }
 }

@@ -118,10 +118,6 @@ public final class LineFormat {
         return showsListenerPort;
     }
 
-    boolean json() {
-        return json;
-    }
-
     void write(AccessRecord record, LineWriter out) {
         out.begin(json);
         for (Step step : steps) {

@@ -75,10 +75,6 @@ public abstract class Http2Stream implements FramedStream {
 
     // ---- what can be done -----------------------------------------------------------------------------------------
 
-    public final int id() {
-        return id;
-    }
-
     /** Whether it is carried by a connection, and neither both sides have sent all nor one has reset it. */
     @Override
     public final boolean open() {

@@ -106,10 +106,6 @@ public final class BodyReader implements ByteProcessor {
         return ended;
     }
 
-    BodyFraming framing() {
-        return framing;
-    }
-
     /** Why the body is not passed on; null while it is fine. */
     public Refusal refusal() {
         return framing == BodyFraming.CHUNKED ? chunks.refusal() : null;

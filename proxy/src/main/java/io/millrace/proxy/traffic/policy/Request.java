@@ -245,12 +245,6 @@ public final class Request {
         return field < 0 ? null : head().value(field);
     }
 
-    /** Replaces all headers with this name. Later filters, variables and the backend see the new value only. */
-    public void setHeader(HeaderName name, String value) {
-        removeHeader(name);
-        addHeader(name, value);
-    }
-
     public void addHeader(HeaderName name, String value) {
         head().add(name, value);
     }

@@ -287,16 +287,6 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         return false;
     }
 
-    /** Whether Connection holds {@code close}. */
-    public final boolean connectionClose() {
-        return meaning.close();
-    }
-
-    /** Whether Connection holds {@code keep-alive}. */
-    public final boolean connectionKeepAlive() {
-        return meaning.keepAlive();
-    }
-
     /** Whether Connection holds {@code upgrade}. */
     public final boolean connectionUpgrade() {
         return meaning.upgrade();

@@ -272,7 +272,7 @@ class ProxyHeaderReaderTest {
     private static String toldOfSsl(byte[] value) {
         return value == null
                 ? ""
-                : " ssl=" + SslTlv.textOrNull(value, SslTlv.VERSION) + ","
-                        + SslTlv.textOrNull(value, SslTlv.COMMON_NAME);
+                : " ssl=" + SslTlvs.textOrNull(value, SslTlv.VERSION) + ","
+                        + SslTlvs.textOrNull(value, SslTlv.COMMON_NAME);
     }
 }

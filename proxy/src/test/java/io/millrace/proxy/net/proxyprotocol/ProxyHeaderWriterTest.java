@@ -93,8 +93,8 @@ class ProxyHeaderWriterTest {
     @Test
     void aTextThatIsTooLongIsLeftOutRatherThanCut() {
         byte[] value = SslTlv.of("TLSv1.3", "x", true, true, "n".repeat(257));
-        assertThat(SslTlv.textOrNull(value, SslTlv.COMMON_NAME)).isNull();
-        assertThat(SslTlv.textOrNull(value, SslTlv.CIPHER)).isEqualTo("x");
+        assertThat(SslTlvs.textOrNull(value, SslTlv.COMMON_NAME)).isNull();
+        assertThat(SslTlvs.textOrNull(value, SslTlv.CIPHER)).isEqualTo("x");
     }
 
     private static String read(byte[] header) {

@@ -7,6 +7,7 @@ import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeaderReader;
 import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
 import io.millrace.proxy.net.proxyprotocol.SslTlv;
+import io.millrace.proxy.net.proxyprotocol.SslTlvs;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.netty.buffer.Unpooled;
 import java.net.InetSocketAddress;
@@ -45,9 +46,9 @@ class ClientTest {
         assertThat(tlvs.alpn()).asString().isEqualTo("http/1.1");
         assertThat(tlvs.authority()).asString().isEqualTo("shop.test");
         assertThat(tlvs.uniqueId()).asString().isEqualTo("id");
-        assertThat(SslTlv.textOrNull(tlvs.ssl(), SslTlv.VERSION)).isEqualTo("TLSv1.3");
-        assertThat(SslTlv.textOrNull(tlvs.ssl(), SslTlv.CIPHER)).isEqualTo("TLS_AES_128_GCM_SHA256");
-        assertThat(SslTlv.textOrNull(tlvs.ssl(), SslTlv.COMMON_NAME)).isEqualTo("anna");
+        assertThat(SslTlvs.textOrNull(tlvs.ssl(), SslTlv.VERSION)).isEqualTo("TLSv1.3");
+        assertThat(SslTlvs.textOrNull(tlvs.ssl(), SslTlv.CIPHER)).isEqualTo("TLS_AES_128_GCM_SHA256");
+        assertThat(SslTlvs.textOrNull(tlvs.ssl(), SslTlv.COMMON_NAME)).isEqualTo("anna");
         assertThat(tlvs.ssl()).startsWith(7, 0, 0, 0, 0);
     }
 

@@ -87,11 +87,6 @@ public final class Translation {
         outcomes.add(directive, Outcome.REFUSED_GUARD, whatToDo);
     }
 
-    /** Whether the directive has an outcome so far. */
-    public boolean hasOutcome(Directive directive) {
-        return outcomes.has(directive);
-    }
-
     /** Ends the import. Directives without an outcome are refused. */
     public ImportResult finish(List<Directive> directives) {
         ImportReport report = outcomes.report(directives, !listeners.isEmpty());

@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.config.value.Sha256;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
@@ -119,14 +118,7 @@ final class PasswordChecks {
     }
 
     private Fingerprint fingerprint(String prefix, byte[] password) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(salt);
-            sha256.update(prefix.getBytes(UTF_8));
-            ByteBuffer digest = ByteBuffer.wrap(sha256.digest(password));
-            return new Fingerprint(digest.getLong(), digest.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every JDK", e);
-        }
+        ByteBuffer digest = ByteBuffer.wrap(Sha256.of(salt, prefix.getBytes(UTF_8), password));
+        return new Fingerprint(digest.getLong(), digest.getLong());
     }
 }

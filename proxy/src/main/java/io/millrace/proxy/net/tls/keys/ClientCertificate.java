@@ -1,9 +1,8 @@
 package io.millrace.proxy.net.tls.keys;
 
+import io.millrace.proxy.config.value.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -47,7 +46,7 @@ public final class ClientCertificate {
                 lines,
                 "X-SSL-Client-Serial",
                 HEX.formatHex(certificate.getSerialNumber().toByteArray()));
-        add(lines, "X-SSL-Client-SHA256", HEX.formatHex(sha256(encoded)));
+        add(lines, "X-SSL-Client-SHA256", HEX.formatHex(Sha256.of(encoded)));
         add(lines, "Client-Cert", byteSequence(certificate));
         if (!chain.isEmpty()) {
             List<String> items =
@@ -86,14 +85,6 @@ public final class ClientCertificate {
             return certificate.getEncoded();
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("a certificate that was read has an encoding", e);
-        }
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }
