@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The rules for all Markdown of the project: working links, a complete index and a limit on its length. */
+/** The rules for all Markdown of the project: working links, a complete index and a limit on the length of a page. */
 final class ManualTest {
-    private static final int MAX_WORDS = 42_000;
+    private static final int MAX_WORDS = 1_500;
 
     private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
     private static final Path INDEX = HOME.resolve("docs/README.md");
@@ -86,14 +86,20 @@ final class ManualTest {
 
     /** The changelog and the notes beside test data are no part of the manual. */
     @Test
-    void allPagesTogetherStayShort() {
-        long words = PAGES.keySet().stream()
-                .filter(page -> !page.endsWith("CHANGELOG.md")
-                        && !HOME.relativize(page).toString().contains("/src/test/"))
-                .map(page -> GENERATED.matcher(PAGES.get(page)).replaceAll(""))
-                .flatMap(text -> WORD.matcher(text).results())
-                .count();
-        assertThat(words).as("words outside code blocks and generated text").isLessThan(MAX_WORDS);
+    void everyPageStaysShort() {
+        List<String> tooLong = new ArrayList<>();
+        PAGES.forEach((page, text) -> {
+            String name = HOME.relativize(page).toString();
+            long words = WORD.matcher(GENERATED.matcher(text).replaceAll(""))
+                    .results()
+                    .count();
+            if (words > MAX_WORDS && !name.equals("CHANGELOG.md") && !name.contains("/src/test/")) {
+                tooLong.add(name + ": " + words);
+            }
+        });
+        assertThat(tooLong)
+                .as("pages above %d words outside code blocks and generated text; split them by task", MAX_WORDS)
+                .isEmpty();
     }
 
     /** {@code anchor} is null for a link to the whole file. */

@@ -79,7 +79,7 @@ final class RegionRecoveryIT {
     @AutoClose
     private LabSite site;
 
-    /** Until then the returning name server may give its cut-off answers to direct queries, as CLUSTER.md states. */
+    /** Until then the returning name server may give its cut-off answers to direct queries, as PARTITIONS.md states. */
     private long agreedNanos;
 
     /** With {@code wide}, the short cut ends after the votes have expired but before the peer has left. */

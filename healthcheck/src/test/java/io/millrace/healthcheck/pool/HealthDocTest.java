@@ -39,6 +39,7 @@ class HealthDocTest {
     static void read() throws IOException {
         page = Files.readString(Path.of("..", "docs", "recovery", "HEALTH.md"));
         tables = new ArrayList<>(DocTable.of(page));
+        tables.addAll(DocTable.of(Files.readString(Path.of("..", "docs", "recovery", "FAILOVER.md"))));
         tables.addAll(DocTable.of(Files.readString(Path.of("src", "test", "resources", "failover-scenarios.md"))));
         EVENTS.setLevel(Level.OFF);
     }

@@ -5,30 +5,37 @@ import io.millrace.proxy.config.schema.OffOr;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ValueType;
 
-/** The reference of all keys as a table in Markdown, one row for each key in the order of the specification. */
+/** The reference of all keys in Markdown: a heading and a table for each section, in the order of the specification. */
 public final class ReferenceTable {
     private ReferenceTable() {}
 
     public static String markdown() {
-        StringBuilder table = new StringBuilder("| key | value | default | meaning |\n|---|---|---|---|\n");
-        appendRows(ConfigSpec.ROOT, "", table);
-        return table.toString();
+        return tables(ConfigSpec.ROOT, "");
     }
 
-    private static void appendRows(Section section, String path, StringBuilder table) {
+    /** The table of a section, followed by those of the sections inside it. */
+    private static String tables(Section section, String path) {
+        StringBuilder table = new StringBuilder("| key | value | default | meaning |\n|---|---|---|---|\n");
+        StringBuilder inner = new StringBuilder();
         for (Key<?> key : section.keys()) {
             Section inside = key.type().section();
             String name = path + key.name();
-            String value = inside == key.type() ? "" : cell(written(key.type()));
+            String value = inside == null ? cell(key.type().expected()) : linked(key.type(), name);
             table.append("| `%s` | %s | %s | %s |%n".formatted(name, value, defaultCell(key), cell(key.doc())));
             if (inside != null) {
-                appendRows(inside, name + key.type().pathSuffix() + ".", table);
+                inner.append("%n%s `%s`%n%n%s.%n%n".formatted(path.isEmpty() ? "###" : "####", name, cell(key.doc())));
+                inner.append(tables(inside, name + key.type().pathSuffix() + "."));
             }
         }
+        return table.append(inner).toString();
     }
 
-    private static String written(ValueType<?> type) {
-        return type instanceof OffOr ? "off, or these keys" : type.expected();
+    private static String linked(ValueType<?> type, String heading) {
+        String link = "[these keys](#" + heading.replaceAll("[^\\w-]", "") + ")";
+        if (type instanceof OffOr) {
+            return "off, or " + link;
+        }
+        return type == type.section() ? link : cell(type.expected()) + "; see " + link;
     }
 
     private static String defaultCell(Key<?> key) {

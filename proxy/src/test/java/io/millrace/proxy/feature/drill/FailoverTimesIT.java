@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The failover figures of docs/internals/PERFORMANCE.md. Times are printed; the tests fail if a request is lost. */
+/** The failover figures of docs/internals/OPERATING-COSTS.md. Times are printed; the tests fail if a request is lost. */
 @Tag("benchmarks")
 @ExtendWith(CleanState.class)
 @ExpectedLog("pool=web")
