@@ -2,9 +2,13 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.util.Base64;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +24,16 @@ class ManualExamplesTest {
     private static Path directory;
 
     @BeforeAll
-    static void createWhatTheExamplesName() throws IOException {
+    static void createWhatTheExamplesName() throws IOException, GeneralSecurityException {
+        byte[] key =
+                KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic().getEncoded();
+        Files.writeString(
+                directory.resolve("issuer.pem"),
+                "-----BEGIN PUBLIC KEY-----\n" + Base64.getMimeEncoder().encodeToString(key)
+                        + "\n-----END PUBLIC KEY-----\n");
+        Files.writeString(directory.resolve("shop.yaml"), "endpoints: [ 10.0.0.1:3000 ]\n");
+        Files.writeString(directory.resolve("token"), "secret\n");
+        Certificates.writeAuthority(directory, "ca", Certificates.authority());
         Files.createDirectory(directory.resolve("dist"));
         Files.writeString(directory.resolve("dist/index.html"), "");
         Files.writeString(
@@ -32,18 +45,30 @@ class ManualExamplesTest {
             strings = {
                 "../README.md",
                 "operate/SECURITY.md",
+                "recovery/FAILOVER.md",
                 "recovery/HEALTH.md",
                 "reference/CONFIGURATION.md",
                 "start/MIGRATING.md",
                 "start/PATTERNS.md",
+                "traffic/ACME.md",
                 "traffic/AFFINITY.md",
+                "traffic/AUTHENTICATION.md",
                 "traffic/BALANCING.md",
                 "traffic/BANDWIDTH.md",
+                "traffic/CACHE.md",
                 "traffic/CLIENT-ADDRESSES.md",
+                "traffic/COMPRESSION.md",
                 "traffic/CONNECTIONS.md",
+                "traffic/DISCOVERY.md",
+                "traffic/HOST-NAMES.md",
                 "traffic/HTTP.md",
+                "traffic/HTTP3.md",
+                "traffic/JWT.md",
                 "traffic/POLICIES.md",
+                "traffic/RATE-LIMITS.md",
+                "traffic/REWRITES.md",
                 "traffic/ROUTES.md",
+                "traffic/STATIC-FILES.md",
                 "traffic/TLS.md",
                 "traffic/UDP.md"
             })

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.NullMarked;
 
-/** The format of {@code state.json}, which docs/operate/OPERATIONS.md describes. */
+/** The format of {@code state.json}, which docs/operate/STATE.md describes. */
 @NullMarked
 final class StateFile {
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,18 @@ final class ConfigurationDocTest {
         assertThat(table.lines())
                 .as("to regenerate the table, run this test with -Dmillrace.docs.update")
                 .containsExactlyElementsOf(ReferenceTable.markdown().lines().toList());
+    }
+
+    @Test
+    void theTableOfTimeoutsHasEveryKeyWithItsDefault() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "traffic", "CONNECTIONS.md"));
+        Pattern row =
+                Pattern.compile("\\| `(listener|pool)s\\[]\\.timeouts\\.([\\w-]+)` \\| [^|]* \\| `?([^|`]*)`? \\|");
+
+        assertThat(row.matcher(doc).results())
+                .isNotEmpty()
+                .allSatisfy(key -> assertThat(page)
+                        .contains("| `%s` | %s | %s |".formatted(key.group(2), key.group(1), key.group(3))));
     }
 
     @Test
