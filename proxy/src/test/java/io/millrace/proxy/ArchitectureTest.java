@@ -48,7 +48,7 @@ class ArchitectureTest {
             cli cli.upgrade cli.demo cli.rehearsal
             node.admin node.reload node node.metrics node.cluster
             feature
-            control control.client control.admin control.report control.decision
+            control control.client control.admin control.report control.decision control.store
             traffic.upgrade traffic.listener traffic.http.downstream traffic.http.upstream traffic.http
                 traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client

@@ -35,6 +35,36 @@ final class StateRules {
         assertThat(users(classes, "RecordKey.kind")).containsOnly("RecordKind", "StateFile", "Decisions");
     }
 
+    /** The others write logs, sockets, copies of static files and the output of a command. */
+    @ArchTest
+    static void onlyTheStoreWritesState(JavaClasses classes) {
+        JavaClasses ofNode = classes.that(JavaClass.Predicates.resideOutsideOfPackage("..proxy.cli.."));
+        String changes = "Files.(write.*|move|copy|create.*|delete.*|new(OutputStream|BufferedWriter|ByteChannel))"
+                + "|(Asynchronous)?FileChannel.open|(FileOutputStream|FileWriter|RandomAccessFile).<init>"
+                + "|File.(renameTo|delete|mkdirs?|create.*)";
+        assertThat(users(ofNode, changes))
+                .containsOnly(
+                        "StateDirectory",
+                        "StoredFiles",
+                        "FileDestination",
+                        "DeviceDestination",
+                        "Rotation",
+                        "StandardOutput",
+                        "SocketFile",
+                        "SocketPermissions",
+                        "OpenFile",
+                        "FileSnapshot",
+                        "DrillCommand");
+    }
+
+    @ArchTest
+    static void featuresReachTheStateDirectoryOnlyThroughTheStore(JavaClasses classes) {
+        JavaClasses features = classes.that(JavaClass.Predicates.resideInAPackage("..proxy.feature.."));
+        assertThat(users(features, "NodeConfig.stateDir|StateDirectory.(?!files).*"))
+                .isEmpty();
+        assertThat(users(classes, "StateDirectory.<init>")).containsOnly("Decisions");
+    }
+
     private static boolean createsWithoutConstant(JavaClass user) {
         return Stream.of(ReportTopic.class, RecordKind.class, StateMessage.class, TransferMessage.Kind.class)
                 .anyMatch(type -> {

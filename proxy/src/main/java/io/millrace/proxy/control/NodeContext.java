@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -44,6 +45,11 @@ public interface NodeContext {
     NodeHealth health();
 
     NodeDecisions decisions();
+
+    /** Where a feature keeps its files; null without {@code node.state-dir}. */
+    default @Nullable StateDirectory store() {
+        return decisions().directory();
+    }
 
     /** The key under which all nodes hash values of clients; null without a cluster. Known from the first {@code prepare} on. */
     @Nullable

@@ -178,7 +178,6 @@ public final class Node {
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
-            node.features.all().forEach(FeaturePart::open);
             node.openState();
             node.joinCluster(config, material.tls(), waits);
             node.apply(change, material, accessLogs);
@@ -468,7 +467,8 @@ public final class Node {
                 new HealthUpgrade(health, hostNames).inherit(inheritance);
                 new SessionUpgrade(sessions).inherit(inheritance);
             }
-            new DecisionUpgrade(decisions.store()).open(inheritance);
+            new DecisionUpgrade(decisions.store())
+                    .open(inheritance, () -> features.all().forEach(FeaturePart::open));
         } catch (IOException e) {
             throw new ConfigChangeException(e.getMessage());
         }

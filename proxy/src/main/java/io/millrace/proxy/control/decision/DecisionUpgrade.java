@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.decision;
 
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
@@ -23,21 +24,26 @@ public final class DecisionUpgrade implements UpgradePart {
         this.decisions = decisions;
     }
 
-    /** Opens the decisions: those of a predecessor if there is one, else the stored ones. */
-    public void open(Inheritance inheritance) throws IOException {
+    /** Opens the state directory, runs {@code openFeatures}, and applies the inherited or the stored decisions. */
+    public void open(Inheritance inheritance, Runnable openFeatures) throws IOException {
         List<TransferMessage> offered = inheritance.take(DECISIONS);
-        if (offered.isEmpty()) {
-            decisions.open();
-            return;
-        }
-        DataInputStream in = offered.get(0).body();
-        StoredState state = StateFile.decode(TransferMessage.readBytes(in));
+        DataInputStream in = offered.isEmpty() ? null : offered.get(0).body();
+        StoredState inherited = in == null ? null : StateFile.decode(TransferMessage.readBytes(in));
         StateDirectory directory = decisions.directory();
         if (directory != null) {
-            directory.defer(Path.of(in.readUTF()));
+            if (in == null || !directory.path().equals(Path.of(in.readUTF()))) {
+                directory.claim();
+            }
             inheritance.onceReleased(directory::takeOver);
         }
-        decisions.open(state);
+        openFeatures.run();
+        if (inherited == null) {
+            decisions.open();
+        } else {
+            // Read only so that a file that cannot be used is not overwritten.
+            decisions.load();
+            decisions.open(inherited);
+        }
     }
 
     @Override

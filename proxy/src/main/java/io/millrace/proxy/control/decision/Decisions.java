@@ -3,6 +3,8 @@ package io.millrace.proxy.control.decision;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.store.StateDirectory;
+import io.millrace.proxy.control.store.StoredFiles;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.sessionsync.shared.SharedMap;
 import io.millrace.sessionsync.shared.SharedRecord;
@@ -10,11 +12,11 @@ import io.millrace.sessionsync.shared.SharedRecord.Author;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import io.millrace.sessionsync.shared.SharedState;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,6 +64,7 @@ public final class Decisions {
     private final String node;
     private final String clusterName;
     private final @Nullable StateDirectory directory;
+    private final @Nullable StoredFiles files;
     private final SharedMap own = new SharedMap(() -> {});
     private final SharedState shared = new SharedState(new PeerChanges());
     private final ScheduledExecutorService thread;
@@ -75,6 +78,7 @@ public final class Decisions {
     private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
     private volatile SharedMap.Snapshot applied = SharedMap.Snapshot.EMPTY;
     private @Nullable Future<?> expiry;
+    private @Nullable StoredState lastSaved;
     private boolean open;
 
     /** Reads and starts nothing yet. {@code clusterName} is null without a cluster. */
@@ -89,12 +93,23 @@ public final class Decisions {
         this.node = node;
         this.clusterName = clusterName == null ? "" : clusterName;
         this.directory = stateDirectory == null ? null : new StateDirectory(stateDirectory);
+        this.files = directory == null ? null : directory.files("decisions", StateFile.MAX_BYTES);
     }
 
-    /** Loads and applies the stored decisions. Throws only if another node uses the state directory. */
-    public synchronized void open() throws IOException {
-        StoredState empty = StoredState.empty(clusterName);
-        open(directory == null ? empty : directory.open(empty));
+    /** Loads and applies the stored decisions. */
+    public synchronized void open() {
+        StoredState stored = Objects.requireNonNullElse(load(), StoredState.empty(clusterName));
+        // A directory that is not writable gets a write, whose failure is in the status from the start.
+        lastSaved = directory != null && directory.writable() ? stored : null;
+        open(stored);
+        if (files != null) {
+            files.flush();
+        }
+    }
+
+    @Nullable
+    StoredState load() {
+        return files == null ? null : files.load(StateFile.NAME, StateFile::decode);
     }
 
     synchronized void open(StoredState stored) {
@@ -282,8 +297,8 @@ public final class Decisions {
         }
         nodes.put(node, Confirmation.CONFIRMED);
         String problem = null;
-        if (directory != null) {
-            problem = written ? directory.writeProblem() : "writing to " + directory.path() + " has not finished yet";
+        if (directory != null && files != null) {
+            problem = written ? files.writeProblem() : "writing to " + directory.path() + " has not finished yet";
         }
         result.complete(new Delivery(scope, directory != null && problem == null, problem, nodes));
     }
@@ -299,8 +314,10 @@ public final class Decisions {
         clearReplaced();
         logNews(before);
         followers.forEach(follower -> guarded(() -> follower.accept(view)));
-        if (directory != null) {
-            saved = directory.save(new StoredState(clusterName, own.snapshot().records(), cluster));
+        StoredState state = new StoredState(clusterName, own.snapshot().records(), cluster);
+        if (files != null && !state.equals(lastSaved)) {
+            lastSaved = state;
+            saved = files.save(StateFile.NAME, () -> StateFile.encode(state)).toCompletableFuture();
         }
         if (inCluster()) {
             confirmOnceSaved(cluster);

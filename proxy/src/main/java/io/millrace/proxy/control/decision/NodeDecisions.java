@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Clocks;
 import java.nio.file.Path;
 import java.util.Objects;

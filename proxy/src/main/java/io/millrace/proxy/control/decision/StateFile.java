@@ -20,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class StateFile {
 
+    static final String NAME = "state.json";
+    static final int MAX_BYTES = 32 << 20;
+
     private static final int VERSION = 1;
 
     private static final ObjectMapper MAPPER =

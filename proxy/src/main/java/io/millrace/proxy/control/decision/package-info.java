@@ -3,7 +3,7 @@
  * whole cluster, and are stored in the state directory.
  *
  * <p>Entry type: {@link io.millrace.proxy.control.decision.Decisions}. Each feature keeps its decisions there as records of
- * its own kinds, and follows them. Threads: {@code millrace-decisions} applies what peers send and what expires, and
- * {@code millrace-state} writes the file. Neither runs while there is nothing to do.
+ * its own kinds, and follows them. Threads: {@code millrace-decisions} applies what peers send and what expires.
+ * It does not run while there is nothing to do.
  */
 package io.millrace.proxy.control.decision;

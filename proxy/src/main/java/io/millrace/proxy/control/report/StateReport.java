@@ -1,7 +1,7 @@
 package io.millrace.proxy.control.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.control.store.StateDirectory;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record StateReport(
         String directory,
 
-        @JsonPropertyDescription("Why it cannot be written, and why its file was set aside at the start")
+        @JsonPropertyDescription("Why it cannot be written, and which of its files cannot be used")
         List<String> problems) {
 
     public static @Nullable StateReport of(@Nullable StateDirectory directory) {

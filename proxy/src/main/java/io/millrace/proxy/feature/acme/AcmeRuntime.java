@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.acme;
 
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
@@ -77,7 +77,7 @@ final class AcmeRuntime implements CertificateManager.Host {
     }
 
     private CertificateManager newManager(AcmeConfig next) {
-        AcmeFiles files = new AcmeFiles(stateDirectory.path(), next.directory(), stateDirectory::owned);
+        AcmeFiles files = new AcmeFiles(stateDirectory, next.directory());
         CertificateTable table = new CertificateTable(files, node.certificates()::put, now());
         return new CertificateManager(
                 this, peers, next.directory(), table, authority(next), counters, new SecureRandom(), now());

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.acme;
 
-import io.millrace.proxy.control.decision.StateDirectory;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -50,14 +49,13 @@ final class CertificateTable {
     private boolean accountUnsaved = true;
     private boolean owned;
     private @Nullable String readProblem;
-    private @Nullable String writeProblem;
 
     /** @param listeners gets each name's certificate, and null once the name is not wanted */
     CertificateTable(AcmeFiles files, BiConsumer<String, @Nullable KeyedChain> listeners, long nowMillis) {
         this.files = files;
         this.listeners = listeners;
         this.account = AccountKey.generate(nowMillis);
-        this.owned = files.owned();
+        this.owned = files.store().owned();
     }
 
     /**
@@ -75,18 +73,18 @@ final class CertificateTable {
                     unread.add(name);
                 }
             }
-            if (owned) {
-                files.prune(names, nowMillis);
-            }
+            files.prune(names, nowMillis);
         }
-        if (!owned && files.owned()) {
+        if (!owned && files.store().owned()) {
             // The predecessor in an upgrade may have stored more since this process started.
             accountUnread = true;
             unread.addAll(names);
         }
-        owned = files.owned();
+        owned = files.store().owned();
         String problem = readFiles(nowMillis);
-        logIfNew(problem, readProblem);
+        if (problem != null && !problem.equals(readProblem)) {
+            LOG.error("acme: {}", problem);
+        }
         readProblem = problem;
     }
 
@@ -258,34 +256,22 @@ final class CertificateTable {
         if (!owned) {
             return;
         }
-        try {
-            if (accountUnsaved && !accountUnread) {
-                files.save(account);
-                accountUnsaved = false;
-            }
-            for (String name : List.copyOf(unsaved)) {
-                if (!unread.contains(name)) {
-                    files.save(get(name));
-                    unsaved.remove(name);
-                }
-            }
-            writeProblem = null;
-        } catch (IOException e) {
-            String problem = "cannot write to " + files.directory() + ": " + StateDirectory.describe(e);
-            logIfNew(problem, writeProblem);
-            writeProblem = problem;
+        if (accountUnsaved && !accountUnread) {
+            files.save(account);
+            accountUnsaved = false;
         }
-    }
-
-    private static void logIfNew(@Nullable String problem, @Nullable String before) {
-        if (problem != null && !problem.equals(before)) {
-            LOG.error("acme: {}", problem);
+        for (String name : List.copyOf(unsaved)) {
+            if (!unread.contains(name)) {
+                files.save(get(name));
+                unsaved.remove(name);
+            }
         }
+        files.store().flush();
     }
 
     /** Why the files are out of date; null if they are not. */
     @Nullable
     String storeProblem() {
-        return readProblem == null ? writeProblem : readProblem;
+        return readProblem == null ? files.store().writeProblem() : readProblem;
     }
 }

@@ -5,7 +5,7 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
-import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class NodeAcme implements FeaturePart {
     }
 
     private AcmeRuntime start(AcmeConfig config) throws ConfigChangeException {
-        StateDirectory directory = node.decisions().directory();
+        StateDirectory directory = node.store();
         if (directory == null) {
             throw new ConfigChangeException(
                     "acme: this node was started without node.state-dir (expected: a restart, or millrace upgrade)");

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.acme;
 
+import io.millrace.proxy.control.store.VersionedJson;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -40,6 +41,8 @@ record PeerReport(
         Set<String> needs,
         Map<String, Credential> gives) {
 
+    private static final VersionedJson<PeerReport> FORMAT = new VersionedJson<>(1, PeerReport.class);
+
     /** Compressed JSON. If that is too long for a report, it goes without the texts of errors. */
     byte[] encode() {
         byte[] whole = compress(this);
@@ -60,7 +63,7 @@ record PeerReport(
     private static byte[] compress(PeerReport report) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(bytes)) {
-            out.write(AcmeJson.write(report));
+            out.write(FORMAT.write(report));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -71,7 +74,7 @@ record PeerReport(
         byte[] bytes = new byte[encoded.remaining()];
         encoded.get(encoded.position(), bytes);
         try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
-            return AcmeJson.read(in, PeerReport.class);
+            return FORMAT.read(in.readNBytes(AcmeFiles.MAX_BYTES));
         }
     }
 }

@@ -11,7 +11,8 @@ import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.OverrideReview;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.StateMessage;
-import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.control.store.StateDirectory;
+import io.millrace.proxy.control.store.StoredFiles;
 import io.millrace.proxy.feature.capacity.Situation.PoolState;
 import io.millrace.proxy.feature.gtm.ActiveGtm;
 import io.millrace.proxy.feature.gtm.NodeGtm;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradePart {
+    private static final String PEAK_FILE = "demand.bin";
+    private static final int MAX_PEAK_BYTES = 16 << 20;
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -60,7 +63,8 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
     private final CapacityMetrics metrics;
     private final CapacityAlarms alarms = new CapacityAlarms();
     private final Rounds rounds = new Rounds("millrace-capacity", SAMPLE_NANOS, SAMPLE_NANOS, this::round);
-    private volatile @Nullable PeakFile file;
+    private volatile @Nullable StoredFiles files;
+    private volatile long savedChanges;
     private volatile @Nullable CapacityCheck latest;
     private volatile Supplier<@Nullable String> runningDrill = () -> null;
     private long nextCheckNanos = NanoClock.now();
@@ -83,17 +87,22 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
     }
 
     private void openFile() {
-        StateDirectory directory = node.decisions().directory();
+        StateDirectory directory = node.store();
         if (directory != null) {
-            PeakFile stored = new PeakFile(directory.path(), tracker);
-            stored.load(WallClock.source().millis());
-            file = stored;
+            StoredFiles stored = directory.files("capacity", MAX_PEAK_BYTES);
+            stored.load(PEAK_FILE, content -> {
+                if (!tracker.restore(content, WallClock.source().millis())) {
+                    throw new IOException("damaged or of another format version");
+                }
+                return tracker;
+            });
+            files = stored;
         }
     }
 
     @Override
     public void offer(TransferSink successor) throws IOException {
-        successor.send(STATE.of(new SavedCapacity(tracker.save(PeakFile.MAX_BYTES), sampling.window())));
+        successor.send(STATE.of(new SavedCapacity(tracker.save(MAX_PEAK_BYTES), sampling.window())));
     }
 
     @Override
@@ -205,9 +214,10 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
     }
 
     private void save() {
-        PeakFile stored = file;
-        if (stored != null) {
-            stored.save();
+        StoredFiles stored = files;
+        if (stored != null && tracker.changes() != savedChanges) {
+            savedChanges = tracker.changes();
+            stored.save(PEAK_FILE, () -> tracker.stored(MAX_PEAK_BYTES));
         }
     }
 
@@ -217,7 +227,7 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
         rounds.end(SAMPLE_NANOS);
         sampling.stopReporting();
         save();
-        file = null;
+        files = null;
     }
 
     private CapacityConfig config() {

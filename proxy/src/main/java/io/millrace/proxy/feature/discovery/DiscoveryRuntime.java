@@ -14,7 +14,7 @@ import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.NodePart;
-import io.millrace.proxy.control.decision.StateDirectory;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -77,7 +77,7 @@ final class DiscoveryRuntime {
     private boolean ticking;
 
     DiscoveryRuntime(NodeContext node, StaleAlarms alarms) {
-        StateDirectory directory = node.decisions().directory();
+        StateDirectory directory = node.store();
         this.node = node;
         this.clients = new RegistryClients(node.http());
         this.files = directory == null ? null : new SetFiles(directory);
@@ -140,6 +140,8 @@ final class DiscoveryRuntime {
     }
 
     private List<Instance> stored(String pool, String source, @Nullable StoredSet inherited) {
+        // Also in an upgrade, so that a file of another version is not overwritten.
+        List<Instance> onDisk = files == null ? List.of() : files.read(pool, source);
         try {
             if (inherited != null) {
                 return inherited.instances();
@@ -147,7 +149,7 @@ final class DiscoveryRuntime {
         } catch (IOException e) {
             LOG.warn("discovery of pool {}: cannot use the endpoints of the old process: {}", pool, e.getMessage());
         }
-        return files == null ? List.of() : files.read(pool, source);
+        return onDisk;
     }
 
     private static void awaitSources(List<Running> started) {
@@ -313,8 +315,13 @@ final class DiscoveryRuntime {
     void close() {
         thread.shutdown();
         active.pools().values().forEach(each -> each.thread().stop());
+        saveNow();
+    }
+
+    /** Call it before the state directory is released. */
+    void saveNow() {
         if (files != null) {
-            files.close();
+            files.saveNow();
         }
     }
 }

@@ -104,6 +104,14 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
     }
 
     @Override
+    public void release(TransferSink successor) {
+        DiscoveryRuntime running = runtime;
+        if (running != null) {
+            running.saveNow();
+        }
+    }
+
+    @Override
     public void close() {
         DiscoveryRuntime running = runtime;
         if (running != null) {

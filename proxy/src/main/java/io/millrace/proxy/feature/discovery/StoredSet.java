@@ -41,14 +41,14 @@ record StoredSet(int version, String pool, String source, List<StoredEndpoint> e
     /** @throws IOException if it was read from something damaged */
     List<Instance> instances() throws IOException {
         if (endpoints == null) {
-            throw new IOException("no endpoints");
+            throw new IOException("damaged: no endpoints");
         }
         EndpointSource.requireWithinLimit(endpoints.size());
         List<Instance> all = new ArrayList<>();
         for (StoredEndpoint each : endpoints) {
             InetSocketAddress address = each == null || each.address == null ? null : Instance.address(each.address);
             if (address == null || !isValid(each) || (address.isUnresolved() && each.hostName == null)) {
-                throw new IOException("endpoint " + (all.size() + 1) + " is not valid");
+                throw new IOException("damaged: endpoint " + (all.size() + 1) + " is not valid");
             }
             all.add(new Instance(address, each.hostName, each.weight, each.zone, each.tier, each.state));
         }

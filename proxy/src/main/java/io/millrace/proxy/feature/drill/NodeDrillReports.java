@@ -64,7 +64,7 @@ final class NodeDrillReports implements FeaturePart, RecoveryPart, UpgradePart {
                 new Source(),
                 decisions.store().shared(),
                 config.cluster() != null,
-                config.node().stateDir(),
+                node.store(),
                 (id, reason) -> drills.abort(id, DrillEnd.Reason.ERROR_RATE, reason));
         this.upgrade = new DrillUpgrade(node.inheritance(), records, drills, reports);
         drills.listen(upgrade);

@@ -125,7 +125,7 @@ public final class NodeMeters {
     public static void addState(Registration meters, NodeDecisions decisions) {
         meters.gauge(
                 "millrace.state.problems",
-                "Problems with node.state-dir: it cannot be written, or its file was set aside at the start",
+                "Problems with node.state-dir: it cannot be written, or a file in it cannot be used",
                 Tags.empty(),
                 decisions,
                 of -> of.directory() == null ? 0 : of.directory().problems().size());

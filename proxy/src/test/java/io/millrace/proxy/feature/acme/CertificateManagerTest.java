@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.StateDirectories;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orders, renewals and replication in a {@link SimulatedCluster}. */
 @ExtendWith(CleanState.class)
-@ExpectedLog("acme: ")
+@ExpectedLog({"acme: ", "^state file ", "^cannot write to "})
 class CertificateManagerTest {
     private static final Duration NOW = Duration.ZERO;
 
@@ -43,10 +46,16 @@ class CertificateManagerTest {
     private Path directory;
 
     private SimulatedCluster cluster;
+    private final StateDirectories directories = new StateDirectories();
+
+    @AfterEach
+    void finishWrites() {
+        directories.close();
+    }
 
     @BeforeEach
     void create() {
-        cluster = new SimulatedCluster(directory, 1);
+        cluster = new SimulatedCluster(directories, directory, 1);
     }
 
     private void start(String... nodes) {
@@ -61,7 +70,9 @@ class CertificateManagerTest {
 
     private List<Path> files() throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(Files::isRegularFile).sorted().toList();
+            return all.filter(file -> Files.isRegularFile(file) && !file.endsWith("lock"))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -75,7 +86,7 @@ class CertificateManagerTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void nodesThatStartTogetherOrderEachNameOnceWithOneAccount(long seed) {
-        cluster = new SimulatedCluster(directory, seed);
+        cluster = new SimulatedCluster(directories, directory, seed);
         cluster.names = Set.of("a.test", "b.test", "*.c.test", "d" + seed + ".test");
         start("one", "two", "three");
         cluster.run(Duration.ofSeconds(30));
@@ -251,14 +262,13 @@ class CertificateManagerTest {
     void aSuccessorWaitsForTheStateDirectoryAndThenReadsItAgain() {
         SimulatedCluster.SimulatedNode predecessor = cluster.start("one");
         cluster.run(Duration.ofSeconds(1));
-        SimulatedCluster.SimulatedNode successor = cluster.start("one");
-        successor.owned = false;
+        StateDirectory waiting = new StateDirectory(directory.resolve("one"));
+        SimulatedCluster.SimulatedNode successor = cluster.start("one", SimulatedCluster.CA, waiting);
         successor.side = 1;
         cluster.nodes.put("predecessor", predecessor);
         cluster.run(Duration.ofSeconds(30));
         assertThat(successor.served).isEmpty();
-        predecessor.owned = false;
-        successor.owned = true;
+        directories.handTo(waiting);
         cluster.after(NOW);
         assertThat(cluster.orders).hasSize(1);
         assertAllServeTheSame();
@@ -281,7 +291,7 @@ class CertificateManagerTest {
 
     /** Puts a directory that is not empty where node one writes its account key. Deleting the result ends that. */
     private Path obstructWrites() throws IOException {
-        Path ca = new AcmeFiles(directory.resolve("one"), SimulatedCluster.CA, () -> true).directory();
+        Path ca = directory.resolve("one/acme/ca.test-b37908d4");
         return Files.createDirectories(ca.resolve("account.json.tmp/obstacle"));
     }
 
@@ -389,7 +399,7 @@ class CertificateManagerTest {
                     + "\"{},:0A".charAt(random.nextInt(7))
                     + whole.substring(Math.min(whole.length(), at + random.nextInt(20))));
         }
-        AcmeFiles stored = new AcmeFiles(directory.resolve("one"), SimulatedCluster.CA, () -> true);
+        AcmeFiles stored = new AcmeFiles(directories.open(directory.resolve("one")), SimulatedCluster.CA);
         CapturedLog log = CapturedLog.attached();
         for (String text : damaged) {
             Files.writeString(file, text);

@@ -1,7 +1,9 @@
 package io.millrace.proxy.feature.acme;
 
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.tls.KeyedChain;
 import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.StateDirectories;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -50,10 +52,12 @@ final class SimulatedCluster {
 
     AcmeCa.@Nullable Window window;
 
+    private final StateDirectories directories;
     private final Path directory;
     private final Random random;
 
-    SimulatedCluster(Path directory, long seed) {
+    SimulatedCluster(StateDirectories directories, Path directory, long seed) {
+        this.directories = directories;
         this.directory = directory;
         this.random = new Random(seed);
     }
@@ -64,7 +68,11 @@ final class SimulatedCluster {
     }
 
     SimulatedNode start(String name, URI ca) {
-        SimulatedNode node = new SimulatedNode(name, ca);
+        return start(name, ca, directories.open(directory.resolve(name)));
+    }
+
+    SimulatedNode start(String name, URI ca, StateDirectory state) {
+        SimulatedNode node = new SimulatedNode(name, ca, state);
         nodes.put(name, node);
         return node;
     }
@@ -105,8 +113,6 @@ final class SimulatedCluster {
         /** Nodes hear each other only on the same side. */
         int side;
 
-        boolean owned = true;
-
         /** Whether it does nothing, while its last report stays. */
         boolean stalled;
 
@@ -116,10 +122,10 @@ final class SimulatedCluster {
         private @Nullable FutureTask<?> task;
         private long taskEndMillis;
 
-        private SimulatedNode(String name, URI ca) {
+        private SimulatedNode(String name, URI ca, StateDirectory state) {
             this.name = name;
             CertificateTable table = new CertificateTable(
-                    new AcmeFiles(directory.resolve(name), ca, () -> owned),
+                    new AcmeFiles(state, ca),
                     (site, certificate) ->
                             served.compute(site, (unused, old) -> certificate == null ? null : certificate.leaf()),
                     nowMillis);

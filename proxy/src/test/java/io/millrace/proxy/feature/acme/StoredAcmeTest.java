@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.compat.Baselines;
 import io.millrace.proxy.compat.ReleasedJson;
 import io.millrace.proxy.feature.acme.SimulatedCluster.SimulatedNode;
+import io.millrace.proxy.testing.StateDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +33,13 @@ class StoredAcmeTest {
     @TempDir
     private Path directory;
 
+    private final StateDirectories directories = new StateDirectories();
+
+    @AfterEach
+    void finishWrites() {
+        directories.close();
+    }
+
     static List<Path> releases() throws IOException {
         return Baselines.ofEveryRelease(ACME);
     }
@@ -41,7 +50,8 @@ class StoredAcmeTest {
         if (!Baselines.RECORDING) {
             return;
         }
-        SimulatedCluster cluster = new SimulatedCluster(scratch, 1);
+        StateDirectories directories = new StateDirectories();
+        SimulatedCluster cluster = new SimulatedCluster(directories, scratch, 1);
         long start = cluster.nowMillis;
         long day = TimeUnit.DAYS.toMillis(1);
         cluster.names = ISSUED;
@@ -51,6 +61,7 @@ class StoredAcmeTest {
         cluster.names = WANTED;
         cluster.failure = node -> new OrderException("too many orders", true, start + 2 * day);
         cluster.run(Duration.ofMinutes(1));
+        directories.close();
         Baselines.copy(scratch.resolve(NODE).resolve(ACME), Baselines.recorded(ACME));
     }
 
@@ -58,7 +69,7 @@ class StoredAcmeTest {
     @MethodSource("releases")
     void aNodeKeepsTheCertificatesTheAccountAndTheSchedule(Path released) throws IOException {
         AccountKey account = copyOf(released).account();
-        SimulatedCluster cluster = new SimulatedCluster(directory, 2);
+        SimulatedCluster cluster = new SimulatedCluster(directories, directory, 2);
         cluster.names = WANTED;
         cluster.nowMillis += TimeUnit.DAYS.toMillis(1);
         SimulatedNode node = cluster.start(NODE);
@@ -81,12 +92,13 @@ class StoredAcmeTest {
     @MethodSource("releases")
     void aFileThatIsReadAndSavedAgainLosesNothing(Path released) throws IOException {
         AcmeFiles source = copyOf(released);
-        AcmeFiles target = new AcmeFiles(directory, SimulatedCluster.CA, () -> true);
+        AcmeFiles target = new AcmeFiles(directories.open(directory), SimulatedCluster.CA);
         target.save(source.account());
         for (String name : WANTED) {
             target.save(source.state(name));
         }
 
+        target.store().flush();
         try (Stream<Path> files = Files.walk(released)) {
             assertThat(files.filter(Files::isRegularFile))
                     .hasSize(1 + WANTED.size())
@@ -100,7 +112,7 @@ class StoredAcmeTest {
     private AcmeFiles copyOf(Path released) throws IOException {
         Path state = Files.createDirectory(directory.resolve(NODE));
         Baselines.copy(released, state.resolve(ACME));
-        return new AcmeFiles(state, SimulatedCluster.CA, () -> true);
+        return new AcmeFiles(directories.open(state), SimulatedCluster.CA);
     }
 
     private static JsonNode read(Path file) throws IOException {

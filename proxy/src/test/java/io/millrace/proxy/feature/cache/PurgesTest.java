@@ -11,8 +11,6 @@ import io.millrace.proxy.control.decision.Edit;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -37,11 +35,7 @@ class PurgesTest {
                             .filter(matches)
                             .filter(urls::remove)
                             .count());
-            try {
-                decisions.open();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            decisions.open();
             fill();
         }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.StateMessage;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DemandTrackerTest {
     private static final int MAX_BYTES = 100_000;
@@ -66,7 +64,7 @@ class DemandTrackerTest {
         StateMessage<DemandTracker.SavedDemand> kind = new StateMessage<>("demand", DemandTracker.SavedDemand.class);
 
         DemandTracker next = new DemandTracker();
-        kind.receive(kind.of(old.save(PeakFile.MAX_BYTES)), saved -> next.inherit(saved, 0));
+        kind.receive(kind.of(old.save(MAX_BYTES)), saved -> next.inherit(saved, 0));
 
         assertThat(next.demand(Map.of()))
                 .isEqualTo(old.demand(Map.of()))
@@ -154,11 +152,10 @@ class DemandTrackerTest {
     }
 
     @Test
-    void peaksSurviveARestart(@TempDir Path directory) {
+    void peaksSurviveARestart() {
         run(5, 500, 0);
-        new PeakFile(directory, a).save();
         DemandTracker restarted = new DemandTracker();
-        new PeakFile(directory, restarted).load(1000 * seconds);
+        restarted.restore(a.stored(MAX_BYTES), 1000 * seconds);
 
         assertThat(peak(restarted)).isEqualTo(500);
     }

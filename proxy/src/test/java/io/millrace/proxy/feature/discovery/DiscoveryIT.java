@@ -167,6 +167,7 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
     }
 
     @Test
+    @ExpectedLog("^state file ")
     void formatVersion1IsReadAndADamagedFileIsIgnored() throws Exception {
         Path stored =
                 Files.createDirectories(directory.resolve("state/discovery")).resolve("web.json");

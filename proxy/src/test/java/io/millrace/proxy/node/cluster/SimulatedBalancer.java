@@ -87,11 +87,7 @@ final class SimulatedBalancer implements Network {
         health = new NodeHealth(List.of(worker), probes, clocks, site.random.nextLong(), 1_000);
         decisions = new NodeDecisions(config, health, decisionsLoop.eventLoop(), clocks);
         gtm = new GtmDecisions(decisions, health);
-        try {
-            decisions.store().open();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        decisions.store().open();
         CutOffWatch cutOff = new CutOffWatch(List.of(worker), Detection.LAN);
         router = new Router(
                 member, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1 + index), this, TIMING, links -> {

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.drill.report;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.decision.ReportTopic;
 import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillEnd;
 import io.millrace.proxy.feature.drill.DrillListener;
@@ -12,7 +13,6 @@ import io.millrace.sessionsync.shared.NodeReports;
 import io.millrace.sessionsync.shared.SharedState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Measures the drills of a node, applies their abort rule, and keeps their reports.
  *
- * <p>Samples are taken on one thread, and reports are built, sent and written on another, so that neither a slow disk nor
+ * <p>Samples are taken on one thread, and reports are built and sent on another, so that neither a report nor
  * a reload delays a sample or an abort. Threading: any thread but a worker or the health loop, unless a method says so.
  */
 @NullMarked
@@ -74,7 +74,7 @@ public final class DrillReports implements DrillListener {
             TrafficSource source,
             SharedState shared,
             boolean inCluster,
-            @Nullable Path stateDirectory,
+            @Nullable StateDirectory stateDirectory,
             BiConsumer<String, String> abort) {
         this.node = node;
         this.source = source;
@@ -105,9 +105,12 @@ public final class DrillReports implements DrillListener {
         idle = Counters.read(source, pool -> true);
     }
 
-    /** Adds a report of the predecessor. */
+    /** Adds a report of the predecessor, which may not have been able to write it. */
     public void inherit(DrillReport report) {
-        store.put(report);
+        if (!report.equals(store.get(report.id()))) {
+            store.put(report);
+            store.save(report);
+        }
     }
 
     /** Continues a measurement of the predecessor, before {@link #takeOver}. {@code end} is null if the drill was running. */
@@ -268,7 +271,7 @@ public final class DrillReports implements DrillListener {
         if (own ? measuring != null && measuring.recorder().resumed() : better) {
             adoptedId = report.id();
             store.put(report);
-            later(reporter, 0, () -> store.save(report));
+            store.save(report);
         }
     }
 

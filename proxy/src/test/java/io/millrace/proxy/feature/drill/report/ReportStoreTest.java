@@ -3,20 +3,31 @@ package io.millrace.proxy.feature.drill.report;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.feature.drill.Drill;
 import io.millrace.proxy.feature.drill.DrillPlan;
 import io.millrace.proxy.feature.drill.report.DrillReport.Verdict;
+import io.millrace.proxy.testing.StateDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReportStoreTest {
     @TempDir
     Path state;
+
+    private StateDirectory opened;
+    private final StateDirectories directories = new StateDirectories();
+
+    @AfterEach
+    void finishWrites() {
+        directories.close();
+    }
 
     private static DrillReport report(int number, boolean ended) {
         Drill template = SimulatedNode.drill("lose-a", DrillPlan.Expect.NONE);
@@ -26,13 +37,15 @@ class ReportStoreTest {
                 .build(Map.of(), null, ended, false);
     }
 
-    private static void keep(ReportStore store, DrillReport report) {
+    private void keep(ReportStore store, DrillReport report) {
         store.put(report);
         store.save(report);
+        opened.files("drills", ReportJson.MAX_BYTES).flush();
     }
 
     private ReportStore reopened() {
-        ReportStore store = new ReportStore(state);
+        opened = directories.open(state);
+        ReportStore store = new ReportStore(opened);
         store.load();
         return store;
     }

@@ -1,0 +1,126 @@
+package io.millrace.proxy.control.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state directory, which only the process with its lock may change. Threading: any thread but a worker. */
+@NullMarked
+public final class StateDirectory {
+
+    static final String IN_USE = "it is in use by another node (expected: one node.state-dir for each node)";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
+    private static final long CLOSE_SECONDS = 3;
+
+    private final Path path;
+    private final Map<String, StoredFiles> users = new ConcurrentSkipListMap<>();
+    private volatile @Nullable FileChannel lock;
+    private volatile boolean owned;
+
+    public StateDirectory(Path path) {
+        this.path = path.toAbsolutePath().normalize();
+    }
+
+    /** The files of one user, such as a feature, each of at most {@code maxBytes}. They outlast a reload. */
+    public StoredFiles files(String user, int maxBytes, StoredFiles.Option... options) {
+        return users.computeIfAbsent(user, unused -> new StoredFiles(this, maxBytes, Set.of(options)));
+    }
+
+    /** Takes the lock if it can, and throws only if another node has it. */
+    public void claim() throws IOException {
+        try {
+            if (tryLock()) {
+                return;
+            }
+        } catch (IOException reportedByTheFirstWrite) {
+            return;
+        }
+        throw new IOException("state directory " + path + ": " + IN_USE);
+    }
+
+    /** Allows changes, and writes what has waited. A successor calls it after its predecessor's {@link #close}. */
+    public void takeOver() {
+        owned = true;
+        users.values().forEach(StoredFiles::resume);
+    }
+
+    /** Returns false if another process has the lock. */
+    synchronized boolean tryLock() throws IOException {
+        Files.createDirectories(path);
+        if (lock == null) {
+            FileChannel channel =
+                    FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            try {
+                lock = channel.tryLock() == null ? null : channel;
+            } catch (OverlappingFileLockException heldInThisJvm) {
+                return false;
+            } finally {
+                if (lock == null) {
+                    channel.close();
+                }
+            }
+        }
+        return lock != null;
+    }
+
+    public boolean writable() {
+        return lock != null && Files.isWritable(path);
+    }
+
+    boolean owned() {
+        return owned;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** The failed writes and the rejected files, for the node's status. */
+    public List<String> problems() {
+        return users.values().stream()
+                .flatMap(StoredFiles::statusProblems)
+                .distinct()
+                .toList();
+    }
+
+    /** Writes what is left, and waits briefly for that. The lock is released only when the last write has ended. */
+    public void close() {
+        try {
+            CompletableFuture.allOf(
+                            users.values().stream().map(StoredFiles::close).toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((done, failure) -> unlock())
+                    .get(CLOSE_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("writing to state directory {} has not finished", path, e.getCause());
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void unlock() {
+        owned = false;
+        try {
+            if (lock != null) {
+                lock.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("releasing state directory {} failed", path, e);
+        }
+    }
+}
