@@ -50,14 +50,6 @@ final class Meaning {
         options = other.options;
     }
 
-    boolean close() {
-        return close;
-    }
-
-    boolean keepAlive() {
-        return keepAlive;
-    }
-
     boolean upgrade() {
         return upgrade;
     }
