@@ -25,6 +25,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
@@ -41,6 +43,13 @@ final class ExportSender implements HttpSender, ComponentLoader {
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
     private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
     private static final Backoff RETRY = new Backoff(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(3));
+
+    /** The exporter would print each failure to standard error. The JDK forgets the level of an unreferenced logger. */
+    private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
+
+    static {
+        LIBRARY.setLevel(Level.OFF);
+    }
 
     private record Accepted(int getStatusCode, String getStatusMessage) implements HttpResponse {
         @Override

@@ -4,8 +4,7 @@ import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Rounds;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -17,20 +16,13 @@ final class Push {
 
     static final int CALL_SECONDS = 10;
 
-    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(Push.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Push.class);
 
     /** How long the last call may take when the node stops. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Failures are logged at most this often; all of them are counted. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** The library's own log goes to the standard error by another way; held here, since the JDK would forget how it is set. */
-    private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
-
-    static {
-        LIBRARY.setLevel(Level.OFF);
-    }
 
     private final String what;
     private final String host;
