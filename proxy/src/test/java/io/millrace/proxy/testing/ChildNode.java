@@ -66,7 +66,7 @@ public final class ChildNode implements AutoCloseable {
                 "feature.capacity.DemandMessage",
                 "feature.capacity.Peaks",
                 "feature.capacity.LoadSampler",
-                "config.Workload")) {
+                "config.value.Workload")) {
             var unused = Class.forName("io.millrace.proxy." + name).getNestMembers();
         }
     }
