@@ -27,7 +27,7 @@ final class LabOptions {
         return loadCore;
     }
 
-    /** Ownership: the caller closes it. Errors: {@link CannotCompare} when another comparison runs. */
+    /** Ownership: the caller closes it. Errors: {@code CannotCompare} when another comparison runs. */
     Lab newLab(Settings settings) {
         return new Lab(settings, tree(), proxyCore, loadCore, firstPort);
     }

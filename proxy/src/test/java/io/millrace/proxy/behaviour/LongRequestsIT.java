@@ -4,7 +4,6 @@ import static io.millrace.proxy.testing.Http2Client.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.Http2Backend;
@@ -13,6 +12,7 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.io.PrintWriter;

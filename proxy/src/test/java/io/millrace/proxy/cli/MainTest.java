@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.schema.ConfigSchema;
 import io.millrace.proxy.config.spec.ConfigSpec;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

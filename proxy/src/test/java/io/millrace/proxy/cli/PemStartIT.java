@@ -2,9 +2,9 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Certificates;
-import io.millrace.proxy.testing.OcspAnswers;
-import io.millrace.proxy.testing.RevocationLists;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.OcspAnswers;
+import io.millrace.proxy.testing.tls.RevocationLists;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;
 import java.nio.file.Path;

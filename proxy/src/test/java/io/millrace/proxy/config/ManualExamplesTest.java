@@ -2,7 +2,7 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

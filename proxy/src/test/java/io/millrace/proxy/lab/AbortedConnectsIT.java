@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.Hellos;
 import io.millrace.proxy.testing.Memory;
 import io.millrace.proxy.testing.OpenDescriptors;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.Hellos;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AutoClose;

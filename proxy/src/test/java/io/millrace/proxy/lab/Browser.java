@@ -69,7 +69,7 @@ public final class Browser implements AutoCloseable {
      *
      * @param keyHash the SHA-256 of the certificate's public key, in Base64
      */
-    static Browser startWithQuic(String host, String keyHash) throws IOException {
+    public static Browser startWithQuic(String host, String keyHash) throws IOException {
         return new Browser(
                 Files.createTempDirectory("browser"),
                 List.of(

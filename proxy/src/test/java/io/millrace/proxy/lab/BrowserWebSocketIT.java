@@ -3,11 +3,11 @@ package io.millrace.proxy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
-import io.millrace.proxy.testing.WebSocketEcho;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tunnel.WebSocketEcho;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

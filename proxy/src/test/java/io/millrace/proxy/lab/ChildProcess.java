@@ -25,7 +25,7 @@ public final class ChildProcess implements AutoCloseable {
     private final Thread reader;
 
     /** Starts {@code command} with {@code environment} added to that of the test. */
-    ChildProcess(Map<String, String> environment, String... command) throws IOException {
+    public ChildProcess(Map<String, String> environment, String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         process = builder.start();
@@ -85,7 +85,7 @@ public final class ChildProcess implements AutoCloseable {
         return awaitExit(BOUND.toSeconds());
     }
 
-    int awaitExit(long atMostSeconds) throws InterruptedException {
+    public int awaitExit(long atMostSeconds) throws InterruptedException {
         if (!process.waitFor(atMostSeconds, TimeUnit.SECONDS)) {
             throw new AssertionError("still running, it said " + lines);
         }

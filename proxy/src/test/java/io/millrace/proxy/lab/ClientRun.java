@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A client program that ran to its end: its exit code, and what it wrote to each of its outputs. */
-record ClientRun(int exit, byte[] output, String errors) {
+public record ClientRun(int exit, byte[] output, String errors) {
     private static final long BOUND_SECONDS = 60;
 
-    static ClientRun of(String... command) throws Exception {
+    public static ClientRun of(String... command) throws Exception {
         return of(new byte[0], command);
     }
 

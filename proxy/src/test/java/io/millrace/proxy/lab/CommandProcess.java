@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs the command line from the test's classes, in a JVM that starts quickly. */
-final class CommandProcess {
+public final class CommandProcess {
 
     private CommandProcess() {}
 
-    static ChildProcess start(String... arguments) throws IOException {
+    public static ChildProcess start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 // A build under nohup would pass on an ignored SIGHUP.
                 "env",

@@ -3,7 +3,7 @@ package io.millrace.proxy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.cli.demo.FreePorts;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 
 /** Configuration text as a node takes it. */
-final class Configs {
+public final class Configs {
     private Configs() {}
 
     /** Errors: {@link AssertionError} with all problems when the text is not a valid configuration. */
-    static Config read(String text) {
+    public static Config read(String text) {
         if (ConfigReader.read("lab.yaml", text) instanceof ConfigReader.Valid valid) {
             return valid.config();
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;
 import java.nio.file.Path;

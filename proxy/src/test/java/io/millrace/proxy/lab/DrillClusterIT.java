@@ -1,8 +1,8 @@
 package io.millrace.proxy.lab;
 
-import static io.millrace.proxy.testing.GtmSetup.EAST;
-import static io.millrace.proxy.testing.GtmSetup.WEST;
-import static io.millrace.proxy.testing.GtmSetup.WWW;
+import static io.millrace.proxy.testing.udp.GtmSetup.EAST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WEST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
 import static java.net.InetAddress.getLoopbackAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,10 +11,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.lab.LoggingClient.Entry;
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.DnsClient;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.testing.udp.DnsClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

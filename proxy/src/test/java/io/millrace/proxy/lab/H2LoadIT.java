@@ -2,8 +2,8 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,7 +18,7 @@ import java.util.Map;
  * <p>It serves the files of its folder {@code html} and stores what is PUT to {@code /store}. Every answer says who gave it in
  * {@code X-Served-By}.
  */
-final class Nginx implements AutoCloseable {
+public final class Nginx implements AutoCloseable {
     private static final String CONFIG = """
             daemon off;
             USER
@@ -72,7 +72,7 @@ final class Nginx implements AutoCloseable {
     private long statusRequests;
 
     /** Starts it. {@code folder} exists and is its alone. */
-    Nginx(String name, Path folder) throws IOException {
+    public Nginx(String name, Path folder) throws IOException {
         this(name, folder, "");
     }
 
@@ -147,7 +147,7 @@ final class Nginx implements AutoCloseable {
         process.close();
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + port;
     }
 
@@ -157,7 +157,7 @@ final class Nginx implements AutoCloseable {
     }
 
     /** Puts a file where it is served as {@code /name}. */
-    void put(String name, byte[] content) throws IOException {
+    public void put(String name, byte[] content) throws IOException {
         Files.write(folder.resolve("html").resolve(name), content);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.lab.soak.SteadyLoad;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /** The programs of other makers that the lab works with. */
-final class Programs {
+public final class Programs {
     private static final String DIRECTORIES =
             System.getenv("PATH") + File.pathSeparator + "/usr/sbin" + File.pathSeparator + "/sbin";
 
@@ -25,7 +25,7 @@ final class Programs {
         return find("haproxy", "haproxy");
     }
 
-    static String curl() {
+    public static String curl() {
         return find("curl", "curl");
     }
 
@@ -53,7 +53,7 @@ final class Programs {
         return find("promtool", "prometheus");
     }
 
-    static String unbound() {
+    public static String unbound() {
         return find("unbound", "unbound");
     }
 
@@ -62,7 +62,7 @@ final class Programs {
     }
 
     /** Also looks where .ci/common unpacks it, and first, because the system's may be too old. */
-    static String pebble() {
+    public static String pebble() {
         Path unpacked = CI_CACHE.resolve("pebble/usr/bin/pebble");
         return Files.isExecutable(unpacked) ? unpacked.toString() : find("pebble", "pebble, 2.6 or later");
     }
@@ -75,12 +75,12 @@ final class Programs {
         return find("chromedriver", "chromium-driver");
     }
 
-    static String gtlsclient() {
+    public static String gtlsclient() {
         return find("gtlsclient", "ngtcp2-client");
     }
 
     /** The Python that has aioquic. Skips the test if .ci/release has not installed it. */
-    static String aioquicPython() {
+    public static String aioquicPython() {
         Path python = CI_CACHE.resolve("aioquic/bin/python");
         Assumptions.assumeTrue(
                 Files.isExecutable(python),
@@ -88,28 +88,28 @@ final class Programs {
         return python.toString();
     }
 
-    static String node() {
+    public static String node() {
         return find("node", "nodejs");
     }
 
-    static String npm() {
+    public static String npm() {
         return find("npm", "npm");
     }
 
     /** Skips the test if the program is missing, because Debian has no package of it. */
-    static String oauth2Proxy() {
+    public static String oauth2Proxy() {
         return search("oauth2-proxy").orElseGet(() -> Assumptions.abort("oauth2-proxy is not on the PATH"));
     }
 
-    static String etcd() {
+    public static String etcd() {
         return fromConda("etcd", "etcd");
     }
 
-    static String kubeApiserver() {
+    public static String kubeApiserver() {
         return fromConda("kube-apiserver", "kubernetes-server");
     }
 
-    static String consul() {
+    public static String consul() {
         return fromConda("consul", "consul");
     }
 

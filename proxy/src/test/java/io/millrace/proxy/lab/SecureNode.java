@@ -1,8 +1,8 @@
 package io.millrace.proxy.lab;
 
 import io.millrace.proxy.node.Node;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.TestTransport;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -12,10 +12,10 @@ import java.time.Duration;
  *
  * @param authority the file of the authority that issued it
  */
-record SecureNode(Node node, Path authority) implements AutoCloseable {
+public record SecureNode(Node node, Path authority) implements AutoCloseable {
 
     /** Starts it with further keys of the pool, one a line; {@code folder} exists and gets the certificate. */
-    static SecureNode start(Path folder, String endpoint, String... poolLines) throws Exception {
+    public static SecureNode start(Path folder, String endpoint, String... poolLines) throws Exception {
         Certificates.PemFiles server =
                 Certificates.write(folder, "server", Certificates.ecdsa("localhost", "127.0.0.1"));
         Path authority = Certificates.writeAuthority(folder, "authority", Certificates.authority());
@@ -43,7 +43,7 @@ record SecureNode(Node node, Path authority) implements AutoCloseable {
         return new SecureNode(Node.start(Configs.read(config)), authority);
     }
 
-    int port(String listener) {
+    public int port(String listener) {
         return node.addresses(listener).get(0).getPort();
     }
 

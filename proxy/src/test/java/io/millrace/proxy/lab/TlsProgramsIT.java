@@ -3,11 +3,11 @@ package io.millrace.proxy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.BackendScript;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.OcspAnswers;
 import io.millrace.proxy.testing.RecordingBackend;
-import io.millrace.proxy.testing.TlsClients;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.OcspAnswers;
+import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

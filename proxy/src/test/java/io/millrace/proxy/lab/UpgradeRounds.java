@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.Certificates;
-import io.millrace.proxy.testing.ChatClient;
-import io.millrace.proxy.testing.DnsClient;
 import io.millrace.proxy.testing.RawClient;
-import io.millrace.proxy.testing.WebSocketEcho;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tunnel.ChatClient;
+import io.millrace.proxy.testing.tunnel.WebSocketEcho;
+import io.millrace.proxy.testing.udp.DnsClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.keys.Loading;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

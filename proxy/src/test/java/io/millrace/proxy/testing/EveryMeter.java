@@ -1,6 +1,9 @@
 package io.millrace.proxy.testing;
 
 import io.millrace.proxy.node.reload.Reloads;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.RevocationLists;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

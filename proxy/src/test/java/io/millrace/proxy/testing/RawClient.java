@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
  * <p>Threading: one thread sends and one receives, at most.
  */
 public final class RawClient implements AutoCloseable {
-    static final int READ_MILLIS = 10_000;
+    public static final int READ_MILLIS = 10_000;
 
     private final Socket socket;
     private final StrictReader reader;

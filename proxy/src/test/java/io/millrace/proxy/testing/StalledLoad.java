@@ -2,6 +2,8 @@ package io.millrace.proxy.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.millrace.proxy.testing.tls.Hellos;
+import io.millrace.proxy.testing.tls.TlsClients;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.testing;
 
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;

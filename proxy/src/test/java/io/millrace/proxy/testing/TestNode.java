@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -48,7 +48,7 @@ public interface FeatureSpec extends Extension {
     /** Checks the rules between values, after those of the core. A value that was refused is null. */
     default void check(Values root, Reading reading) {}
 
-    /** Builds its settings from a file without problems, for {@link Config#find}; null if it has none. */
+    /** Builds its settings from a file without problems, for {@code Config.find}; null if it has none. */
     default @Nullable Record build(Values root, Reading reading) {
         return null;
     }

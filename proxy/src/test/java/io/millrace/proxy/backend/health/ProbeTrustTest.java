@@ -6,7 +6,7 @@ import io.millrace.proxy.config.schema.Origin;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.FromFiles.Owner;
 import io.millrace.proxy.net.tls.keys.Loading;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

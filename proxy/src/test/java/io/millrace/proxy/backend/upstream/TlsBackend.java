@@ -1,6 +1,6 @@
 package io.millrace.proxy.backend.upstream;
 
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.node.NodeStartException;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
-import io.millrace.proxy.testing.TlsClients;
 import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.millrace.proxy.feature.acme;
 
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.tls.KeyedChain;
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.StateDirectories;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

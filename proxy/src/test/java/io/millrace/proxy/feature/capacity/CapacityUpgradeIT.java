@@ -7,7 +7,7 @@ import io.millrace.proxy.node.InProcessUpgrade;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.UpgradedNode;
 import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.GtmSetup;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CapturedLog;
-import io.millrace.proxy.testing.GtmSetup;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.drill;
 
-import static io.millrace.proxy.testing.GtmSetup.EAST;
-import static io.millrace.proxy.testing.GtmSetup.WEST;
-import static io.millrace.proxy.testing.GtmSetup.WWW;
+import static io.millrace.proxy.testing.udp.GtmSetup.EAST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WEST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.control.admin.AdminNode;
@@ -10,9 +10,9 @@ import io.millrace.proxy.control.admin.ConsoleIT;
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
-import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

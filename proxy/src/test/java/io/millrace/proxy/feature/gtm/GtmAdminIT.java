@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.gtm;
 
-import static io.millrace.proxy.testing.GtmSetup.EAST;
-import static io.millrace.proxy.testing.GtmSetup.WEST;
-import static io.millrace.proxy.testing.GtmSetup.WWW;
-import static io.millrace.proxy.testing.GtmSetup.client;
-import static io.millrace.proxy.testing.GtmSetup.twoRegions;
+import static io.millrace.proxy.testing.udp.GtmSetup.EAST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WEST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
+import static io.millrace.proxy.testing.udp.GtmSetup.client;
+import static io.millrace.proxy.testing.udp.GtmSetup.twoRegions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,12 +12,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.DnsClient;
 import io.millrace.proxy.testing.ExpectedLog;
-import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.MockReceiver;
 import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.testing.udp.DnsClient;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,18 +1,18 @@
 package io.millrace.proxy.feature.gtm;
 
-import static io.millrace.proxy.testing.GtmSetup.EAST;
-import static io.millrace.proxy.testing.GtmSetup.WEST;
-import static io.millrace.proxy.testing.GtmSetup.WWW;
+import static io.millrace.proxy.testing.udp.GtmSetup.EAST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WEST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.control.admin.ConsoleIT;
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.DnsClient;
 import io.millrace.proxy.testing.ExpectedLog;
-import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.SwitchableCheck;
+import io.millrace.proxy.testing.udp.DnsClient;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

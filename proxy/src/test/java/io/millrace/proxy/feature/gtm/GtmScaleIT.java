@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.cli.MillraceProcess;
 import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.DnsClient;
+import io.millrace.proxy.testing.udp.DnsClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -2,17 +2,17 @@ package io.millrace.proxy.feature.gtm;
 
 import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static io.millrace.proxy.control.admin.TwoZones.read;
-import static io.millrace.proxy.testing.GtmSetup.EAST;
-import static io.millrace.proxy.testing.GtmSetup.WEST;
-import static io.millrace.proxy.testing.GtmSetup.WWW;
+import static io.millrace.proxy.testing.udp.GtmSetup.EAST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WEST;
+import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.control.admin.TwoZones;
 import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.GtmSetup;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.SwitchableCheck;
+import io.millrace.proxy.testing.udp.GtmSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import static io.millrace.proxy.net.tls.TlsFolder.pair;
 import static io.millrace.proxy.net.tls.TlsFolder.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Certificates;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.handler.ssl.OpenSslCertificateCompressionAlgorithm;
 import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
 import io.netty.handler.ssl.OpenSslCertificateCompressionConfig.AlgorithmMode;

@@ -13,7 +13,7 @@ import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Provider;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;

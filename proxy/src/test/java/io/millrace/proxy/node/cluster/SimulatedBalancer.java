@@ -45,7 +45,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One process of a {@link SimulatedSite}: the parts of a {@link Node} that decide, wired as it wires them. */
+/** One process of a {@link SimulatedSite}: the parts of a {@code Node} that decide, wired as it wires them. */
 final class SimulatedBalancer implements Network {
 
     /** That of {@code detection: lan}. */

@@ -9,7 +9,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.MemorySocket;
 import io.millrace.proxy.testing.CleanState;
-import io.millrace.proxy.testing.Hellos;
+import io.millrace.proxy.testing.tls.Hellos;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -8,7 +8,7 @@ import io.millrace.proxy.feature.importer.Imports;
 import io.millrace.proxy.feature.importer.core.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import io.millrace.proxy.feature.importer.core.Outcome;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.millrace.proxy.net.tls.hello;
 
-import static io.millrace.proxy.testing.Hellos.block16;
-import static io.millrace.proxy.testing.Hellos.bytes;
-import static io.millrace.proxy.testing.Hellos.hello;
-import static io.millrace.proxy.testing.Hellos.join;
-import static io.millrace.proxy.testing.Hellos.record;
-import static io.millrace.proxy.testing.Hellos.records;
+import static io.millrace.proxy.testing.tls.Hellos.block16;
+import static io.millrace.proxy.testing.tls.Hellos.bytes;
+import static io.millrace.proxy.testing.tls.Hellos.hello;
+import static io.millrace.proxy.testing.tls.Hellos.join;
+import static io.millrace.proxy.testing.tls.Hellos.record;
+import static io.millrace.proxy.testing.tls.Hellos.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Hellos;
+import io.millrace.proxy.testing.tls.Hellos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

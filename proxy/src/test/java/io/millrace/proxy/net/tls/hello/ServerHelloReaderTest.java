@@ -2,7 +2,7 @@ package io.millrace.proxy.net.tls.hello;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Hellos;
+import io.millrace.proxy.testing.tls.Hellos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.millrace.proxy.config.schema.Origin;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.hello.EcCurve;
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

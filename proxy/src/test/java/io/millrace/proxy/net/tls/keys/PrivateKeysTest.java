@@ -3,7 +3,7 @@ package io.millrace.proxy.net.tls.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.testing.Certificates;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

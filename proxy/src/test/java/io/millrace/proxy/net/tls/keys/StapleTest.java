@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.schema.Origin;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.testing.Certificates;
-import io.millrace.proxy.testing.OcspAnswers;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.OcspAnswers;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -13,7 +13,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.OpenDescriptors;
 import io.millrace.proxy.testing.TestTransport;
-import io.millrace.proxy.testing.UdpBackend;
+import io.millrace.proxy.testing.udp.UdpBackend;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

@@ -1,0 +1,2 @@
+/** ACME against a real CA. */
+package io.millrace.proxy.lab.acme;

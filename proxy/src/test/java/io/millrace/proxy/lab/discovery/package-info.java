@@ -1,0 +1,2 @@
+/** Service discovery against real registries. */
+package io.millrace.proxy.lab.discovery;

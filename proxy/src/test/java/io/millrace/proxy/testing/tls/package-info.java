@@ -1,0 +1,2 @@
+/** Certificates and TLS peers for tests. */
+package io.millrace.proxy.testing.tls;

@@ -1,0 +1,2 @@
+/** Clients and backends for WebSockets and other tunnels. */
+package io.millrace.proxy.testing.tunnel;

@@ -1,0 +1,2 @@
+/** UDP and DNS peers for tests. */
+package io.millrace.proxy.testing.udp;
