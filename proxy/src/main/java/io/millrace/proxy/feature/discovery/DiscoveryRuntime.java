@@ -144,7 +144,11 @@ final class DiscoveryRuntime {
         List<Instance> onDisk = files == null ? List.of() : files.read(pool, source);
         try {
             if (inherited != null) {
-                return inherited.instances();
+                List<Instance> endpoints = inherited.instances();
+                if (files != null && source.equals(inherited.source()) && !endpoints.equals(onDisk)) {
+                    files.saveInherited(inherited);
+                }
+                return endpoints;
             }
         } catch (IOException e) {
             LOG.warn("discovery of pool {}: cannot use the endpoints of the old process: {}", pool, e.getMessage());

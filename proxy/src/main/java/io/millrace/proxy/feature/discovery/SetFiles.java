@@ -55,6 +55,11 @@ final class SetFiles {
         return endpoints == null ? List.of() : endpoints;
     }
 
+    /** Saves what the predecessor has not written, since the source may be down until the next restart. */
+    void saveInherited(StoredSet set) {
+        store.save(fileOf(set.pool()), () -> FORMAT.write(set));
+    }
+
     /** Saves the sets that have changed. During a pause, that is left to a later call. */
     synchronized void save(Collection<DiscoveredSet> sets) {
         wanted = sets;

@@ -196,7 +196,7 @@ class StoreUsersIT {
     }
 
     @Test
-    @ExpectedLog("^cannot write to ")
+    @ExpectedLog({"^cannot write to ", "^discovery of pool web: "})
     @NotOn(
             value = {Transport.NIO, Transport.IO_URING},
             because = "only epoll hands over its sockets")
@@ -205,6 +205,8 @@ class StoreUsersIT {
             disk.run("head -c 1048576 /dev/zero > filler");
             try (AdminNode old = start(disk.path())) {
                 changeEverything(old);
+                // With the source down, the successor has only the inherited endpoints.
+                Files.delete(directory.resolve("web.yaml"));
                 try (InProcessUpgrade upgrade = begin(old)) {
                     upgrade.pause();
                     upgrade.release();
