@@ -70,7 +70,7 @@ public final class BackendCall {
         this.recorder = exchange.recorder;
         this.bond = new Bond(worker);
         this.search = new Search(this, exchange);
-        this.sender = new RequestSender(this, exchange, sentBody);
+        this.sender = new RequestSender(this, exchange);
         this.receiver = new ResponseReceiver(this, exchange);
         this.repeats = new Repeats(this, exchange, search);
     }

@@ -24,18 +24,16 @@ public final class RequestSender {
     private final Request request;
     private final ExchangeRecorder recorder;
 
-    /** Every request has this stage. It is apart from the route's, so that its calls stay monomorphic. */
-    private final RequestBodyStage last;
-
+    /** The route's stages. {@link SentBody} comes after them, and is called directly because every request has it. */
     private RequestBodyStage[] stages = NONE;
+
     private int stageCount;
 
-    RequestSender(BackendCall call, Exchange exchange, RequestBodyStage last) {
+    RequestSender(BackendCall call, Exchange exchange) {
         this.call = call;
         this.exchange = exchange;
         this.request = exchange.request;
         this.recorder = exchange.recorder;
-        this.last = last;
     }
 
     void openStages() {
@@ -72,7 +70,7 @@ public final class RequestSender {
         for (int i = 0; accepted && i < stageCount; i++) {
             accepted = stages[i].onData(request, source, bytes, totalBytes);
         }
-        if (accepted && last.onData(request, source, bytes, totalBytes)) {
+        if (accepted && call.sentBody.onData(request, source, bytes, totalBytes)) {
             call.upstream().requestData(source, bytes);
         } else {
             source.skipBytes(bytes);
@@ -86,7 +84,7 @@ public final class RequestSender {
         for (int i = 0; allowed && i < stageCount; i++) {
             allowed = stages[i].allowSplice();
         }
-        if (allowed && last.allowSplice()) {
+        if (allowed && call.sentBody.allowSplice()) {
             call.upstream().spliceRequest(source, bytes);
         }
     }
@@ -108,7 +106,7 @@ public final class RequestSender {
         for (int i = 0; i < stageCount; i++) {
             stages[i].onBodyEnd(trailers, trailersLength);
         }
-        last.onBodyEnd(trailers, trailersLength);
+        call.sentBody.onBodyEnd(trailers, trailersLength);
         call.upstream().requestEnd(trailers, trailersLength);
         call.passage.sent(call.worker.nowNanos());
         exchange.armIdle();
@@ -121,12 +119,10 @@ public final class RequestSender {
         for (int i = 0; i < stageCount; i++) {
             stages[i].flush();
         }
-        last.flush();
     }
 
     void closeStages() {
         int status = recorder.course().status();
-        last.close(status);
         while (stageCount > 0) {
             RequestBodyStage stage = stages[--stageCount];
             stages[stageCount] = null;
