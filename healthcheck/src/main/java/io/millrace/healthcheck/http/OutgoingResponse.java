@@ -57,13 +57,14 @@ public final class OutgoingResponse extends InputStream {
             throws IOException, InterruptedException {
         this.route = route;
         this.maxBytes = maxBytes;
+        // First, so that the deadline also releases the client of a request that cannot start.
+        var unusedRelease = ended.whenComplete((none, failure) -> connections.release());
         Runnable expire = () -> ended.completeExceptionally(new HttpTimeoutException("deadline"));
         Future<?> deadline = connections.timer.schedule(expire, timeout.toMillis(), TimeUnit.MILLISECONDS);
         var exchange = connections.client.sendAsync(request, info -> new Receiver());
         var unused = ended.whenComplete((none, failure) -> {
             deadline.cancel(false);
             deliveries.add(List.of());
-            connections.release();
             if (failure != null) {
                 exchange.cancel(true);
                 var unusedToo = subscription.thenAccept(Flow.Subscription::cancel);
@@ -72,8 +73,7 @@ public final class OutgoingResponse extends InputStream {
         try {
             head = exchange.get();
         } catch (ExecutionException | CancellationException failed) {
-            // The JDK leaves the connection open after an invalid response. Only an incomplete future can still cancel
-            // it.
+            // The JDK leaves the connection open after an invalid response. Only an incomplete future can cancel it.
             exchange.newIncompleteFuture().cancel(true);
             ended.completeExceptionally(Objects.requireNonNullElse(failed.getCause(), failed));
             throw failure();

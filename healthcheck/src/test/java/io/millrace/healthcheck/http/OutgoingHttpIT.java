@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -139,6 +141,29 @@ final class OutgoingHttpIT {
             accept("HTTP/1.1 302 Found\r\nLocation: /b\r\nContent-Length: 0\r\n\r\n")
                     .close();
             assertThat(call.get().status()).isEqualTo(302);
+        }
+    }
+
+    @Test
+    void aRequestThatCannotStartDoesNotKeepTheClientOpen() throws Exception {
+        ProxySelector.setDefault(new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI target) {
+                if (!target.equals(url)) {
+                    throw new IllegalStateException("cannot start");
+                }
+                return List.of(Proxy.NO_PROXY);
+            }
+
+            @Override
+            public void connectFailed(URI target, SocketAddress address, IOException failure) {}
+        });
+        Future<OutgoingResponse> call = send(LONG);
+        try (Socket socket = accept("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")) {
+            assertThatThrownBy(http.request(url.resolve("/other"), Duration.ofMillis(100), 1)::send)
+                    .hasMessage("cannot start");
+            assertThat(call.get().status()).isEqualTo(200);
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
 

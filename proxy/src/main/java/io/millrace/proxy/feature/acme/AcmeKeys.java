@@ -47,17 +47,13 @@ final class AcmeKeys {
     }
 
     /** In lower-case hexadecimal. */
-    static String sha256(byte[] bytes) {
-        return Sha256.hex(bytes);
-    }
-
     static String sha256(String text) {
-        return sha256(text.getBytes(StandardCharsets.UTF_8));
+        return Sha256.hex(text.getBytes(StandardCharsets.UTF_8));
     }
 
     static String fingerprint(X509Certificate certificate) {
         try {
-            return sha256(certificate.getEncoded());
+            return Sha256.hex(certificate.getEncoded());
         } catch (CertificateException e) {
             throw new IllegalStateException("a parsed certificate has no encoding", e);
         }

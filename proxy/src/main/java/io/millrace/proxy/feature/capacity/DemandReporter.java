@@ -123,7 +123,6 @@ public final class DemandReporter {
         }
         if (problem != null && failing.add(admin)) {
             LOG.warn("cannot report the demand of address pool {} to {}: {}", config.addressPool(), admin, problem);
-
         } else if (problem == null && failing.remove(admin)) {
             LOG.info("reporting the demand of address pool {} to {} again", config.addressPool(), admin);
         }
