@@ -30,7 +30,8 @@ final class JsonResponse implements AutoCloseable {
         try {
             return JsonMappers.SHARED.readTree(text).path("message").asText(text);
         } catch (JacksonException notJson) {
-            return text;
+            // The start of a proxy's error page is only markup.
+            return text.strip().startsWith("<") ? "" : text;
         }
     }
 
