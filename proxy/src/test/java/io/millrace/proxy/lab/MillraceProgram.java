@@ -16,7 +16,8 @@ public final class MillraceProgram implements AutoCloseable {
     private static final Pattern LISTENER = Pattern.compile("listener web .*(?:127\\.0\\.0\\.1|0\\.0\\.0\\.0):(\\d+)");
 
     /** The least CPU time for a process that lives for seconds. */
-    public static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dmillrace.rehearsal.exchanges=0";
+    public static final String QUICK_START =
+            "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dmillrace.rehearsal.exchanges=0";
 
     private final Path file;
     private final ChildProcess process;

@@ -43,7 +43,8 @@ public final class ResponseHeadWriter {
      *
      * @param sayEmpty whether the answer might have a body and has none, which nothing else in it says
      */
-    public static void write(ByteBuf out, ResponseHead head, BodyFraming framing, boolean sayEmpty, Persistence persistence) {
+    public static void write(
+            ByteBuf out, ResponseHead head, BodyFraming framing, boolean sayEmpty, Persistence persistence) {
         writeStatusAndFields(out, head);
         if (sayEmpty) {
             out.writeBytes(EMPTY);

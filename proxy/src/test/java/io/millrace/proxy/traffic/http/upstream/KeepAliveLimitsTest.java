@@ -6,7 +6,6 @@ import io.millrace.proxy.traffic.http.FieldLines;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.ResponseHead;
-import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
@@ -20,7 +19,8 @@ class KeepAliveLimitsTest {
     private void respond(String headers) {
         ResponseHead head = new ResponseHead(HttpWorker.responseRules());
         byte[] text = FieldLines.ascii("HTTP/1.1 200 OK\r\n" + headers + "\r\n\r\n");
-        head.feed(text, 0, text.length); assertThat(head.advance()).isEqualTo(Progress.COMPLETE);
+        head.feed(text, 0, text.length);
+        assertThat(head.advance()).isEqualTo(Progress.COMPLETE);
         limits.onResponse(head);
     }
 
