@@ -52,7 +52,7 @@ class ArchitectureTest {
             traffic.upgrade traffic.listener traffic.http.downstream traffic.http.upstream traffic.http
                 traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.accesslog
                 traffic.log traffic.route traffic.wire traffic.client
-            backend.name backend.health backend.pool backend.balance backend.session backend.upstream
+            backend.name backend.health backend.pool backend.balance backend.session backend.upstream backend.overload
             net.egress net.proxyprotocol net.quic net.tls net.tls.keys net.tls.hello net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.trace
             config.ConfigReader config.spec config.route config config.policy config.tls config.value config.schema

@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.pool.EndpointSlot.State;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.EndpointLimits;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -47,6 +48,18 @@ public final class EndpointLimiter {
     private @Nullable Pool current;
     private int waiting;
     private long enqueued;
+    private final long[] shed = new long[Priority.values().length];
+    private long spilled;
+
+    /** How many requests {@code overload} has turned away. */
+    public synchronized long shed(Priority priority) {
+        return shed[priority.ordinal()];
+    }
+
+    /** How many requests have gone to a later tier because the active one was full. */
+    public synchronized long spilled() {
+        return spilled;
+    }
 
     /** How many wait now. */
     public synchronized int waiting() {

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.outlier.News;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
@@ -94,6 +95,7 @@ public final class Endpoint {
     private final PassOver passOver = new PassOver();
     private final Outage outage = new Outage();
     private final Traffic traffic;
+    private final LearnedLimit learnedLimit = new LearnedLimit();
     private final Tally tally = new Tally();
     private volatile boolean retired;
     private volatile EndpointLinks links;
@@ -243,6 +245,11 @@ public final class Endpoint {
     /** What live traffic saw of it. */
     public Traffic traffic() {
         return traffic;
+    }
+
+    /** It learns only in a pool with {@code overload}. */
+    public LearnedLimit learnedLimit() {
+        return learnedLimit;
     }
 
     /** What has come of all that it was given. */

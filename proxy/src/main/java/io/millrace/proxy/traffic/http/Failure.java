@@ -27,6 +27,7 @@ public enum Failure {
     UNAVAILABLE(Side.UPSTREAM, By.BACKEND, 503, "no endpoint can be reached"),
     QUEUE_FULL(Side.UPSTREAM, By.BACKEND, 503, "all endpoints are busy and the queue is full"),
     QUEUE_TIMEOUT(Side.UPSTREAM, By.BACKEND_TIME, 503, "timed out in the queue for an endpoint"),
+    OVERLOADED(Side.UPSTREAM, By.BACKEND, 503, "the service is overloaded", 1),
     NO_TUNNEL(Side.UPSTREAM, By.BACKEND, 502, "the backend does not support WebSocket over HTTP/2"),
     HTTP1_REQUIRED(Side.UPSTREAM, By.BACKEND, 502, "the backend requires HTTP/1.1 for this request"),
     BAD_ANSWER(Side.UPSTREAM, By.RULES, 502, "invalid HTTP response from the backend"),
@@ -47,11 +48,23 @@ public enum Failure {
     private final String word = name().toLowerCase(Locale.ROOT);
 
     Failure(Side side, By by, int status, String phrase) {
+        this(side, by, status, phrase, 0);
+    }
+
+    Failure(Side side, By by, int status, String phrase, int retryAfterSeconds) {
         this.side = side;
         this.by = by;
         this.status = status;
         this.phrase = phrase;
-        this.response = status == 0 ? null : LocalResponse.error(status, phrase).build();
+        this.response = status == 0 ? null : response(status, phrase, retryAfterSeconds);
+    }
+
+    private static LocalResponse response(int status, String phrase, int retryAfterSeconds) {
+        LocalResponse.Builder error = LocalResponse.error(status, phrase);
+        if (retryAfterSeconds > 0) {
+            error.header("Retry-After", Integer.toString(retryAfterSeconds));
+        }
+        return error.build();
     }
 
     public Side side() {
