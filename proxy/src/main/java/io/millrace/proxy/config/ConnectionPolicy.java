@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxWaiting requests and connections that may wait for a retry at the same time
  * @param closeOnDown whether open connections close when their endpoint goes DOWN
  * @param limits null if endpoints take any amount of work
+ * @param overload null for off
  */
 @NullMarked
 public record ConnectionPolicy(
@@ -18,4 +19,5 @@ public record ConnectionPolicy(
         int maxWaiting,
         boolean closeOnDown,
         TcpKeepalive keepalive,
-        @Nullable EndpointLimits limits) {}
+        @Nullable EndpointLimits limits,
+        @Nullable OverloadConfig overload) {}

@@ -42,6 +42,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfRequests(),
             new io.millrace.proxy.feature.policy.timeouts.RouteTimeoutsSpec(),
             new io.millrace.proxy.feature.policy.retries.RetriesSpec(),
+            new io.millrace.proxy.feature.policy.priority.PrioritySpec(),
             new io.millrace.proxy.feature.policy.mirror.MirrorSpec(),
             new io.millrace.proxy.feature.cache.CacheSpec(),
             new io.millrace.proxy.feature.policy.files.InternalRedirectSpec(),

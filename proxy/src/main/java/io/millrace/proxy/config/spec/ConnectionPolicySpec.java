@@ -65,6 +65,7 @@ final class ConnectionPolicySpec {
                 retry == null ? 0 : retry.of(MAX_WAITING),
                 pool.of(CLOSE_ON_DOWN),
                 TcpKeepaliveSpec.build(pool.of(TcpKeepaliveSpec.OF_POOL)),
-                EndpointLimitsSpec.build(pool));
+                EndpointLimitsSpec.build(pool),
+                OverloadSpec.build(pool));
     }
 }

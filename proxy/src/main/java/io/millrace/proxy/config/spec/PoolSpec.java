@@ -180,6 +180,7 @@ public final class PoolSpec {
                                     AffinitySpec.AFFINITY,
                                     TIMEOUTS,
                                     EndpointLimitsSpec.LIMITS,
+                                    OverloadSpec.OVERLOAD,
                                     IDLE_CONNECTIONS,
                                     RETRY_BUDGET,
                                     UpstreamSpec.TLS,

@@ -84,8 +84,8 @@ public final class Fetch {
     void start(@Nullable Interception waiting, Forwarding route, Pool pool, RequestHead unedited, Exchange of) {
         client = waiting;
         running().fetches.add(this);
-        Forwarding edited =
-                new Forwarding(List.of(), route.bodyStages(), route.timeouts(), route.retries(), null, null);
+        Forwarding edited = new Forwarding(
+                List.of(), route.bodyStages(), route.timeouts(), route.retries(), null, null, route.priority());
         exchange.beginFetch("fetch", edited, pool, head, unedited, of);
     }
 

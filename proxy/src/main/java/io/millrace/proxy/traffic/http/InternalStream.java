@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.policy.Forwarding;
@@ -9,7 +10,6 @@ import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** The client's side of an exchange that Millrace starts itself. It asks for no upgrade, and by default has no body. */
@@ -38,8 +38,7 @@ public abstract class InternalStream implements DownstreamStream {
         exchange.backend().skipConnectRetry();
         exchange.backend().skipQueue();
         RouteTimeouts timeouts = original.plan().forwarding().timeouts().uncounted();
-        exchange.beginFetch(
-                label, new Forwarding(List.of(), List.of(), timeouts, null, null, null), pool, head, head, of);
+        exchange.beginFetch(label, Forwarding.of(timeouts, Priority.LOW), pool, head, head, of);
     }
 
     @Override

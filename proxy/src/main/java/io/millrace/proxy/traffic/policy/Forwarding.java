@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.config.Priority;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +18,19 @@ public record Forwarding(
         RouteTimeouts timeouts,
         @Nullable Retries retries,
         @Nullable Interceptor interceptor,
-        @Nullable InternalRedirect internalRedirect) {
+        @Nullable InternalRedirect internalRedirect,
+        Priority priority) {
 
-    public static final Forwarding PLAIN =
-            new Forwarding(List.of(), List.of(), RouteTimeouts.INHERITED, null, null, null);
+    public static final Forwarding PLAIN = of(RouteTimeouts.INHERITED, Priority.NORMAL);
 
     public Forwarding {
         edits = List.copyOf(edits);
         bodyStages = List.copyOf(bodyStages);
+    }
+
+    /** For a request that the proxy makes itself, which has no other policy. */
+    public static Forwarding of(RouteTimeouts timeouts, Priority priority) {
+        return new Forwarding(List.of(), List.of(), timeouts, null, null, null, priority);
     }
 
     /** Applies the header edits. Call it once, after the session and hash keys have been read. */

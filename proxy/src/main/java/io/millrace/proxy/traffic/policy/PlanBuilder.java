@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ public final class PlanBuilder {
     private @Nullable Retries retries;
     private @Nullable Interceptor interceptor;
     private @Nullable InternalRedirect internalRedirect;
+    private Priority priority = Priority.NORMAL;
 
     public void filterRequests(RequestFilter filter) {
         requestFilters.add(filter);
@@ -48,6 +50,10 @@ public final class PlanBuilder {
 
     public void retries(Retries retries) {
         this.retries = retries;
+    }
+
+    public void priority(Priority priority) {
+        this.priority = priority;
     }
 
     public void intercept(Interceptor interceptor) {
@@ -91,6 +97,6 @@ public final class PlanBuilder {
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {
-        return new Forwarding(edits, bodyStages, timeouts, retries, interceptor, internalRedirect);
+        return new Forwarding(edits, bodyStages, timeouts, retries, interceptor, internalRedirect, priority);
     }
 }

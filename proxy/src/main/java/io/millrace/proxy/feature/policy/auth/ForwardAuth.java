@@ -1,22 +1,28 @@
 package io.millrace.proxy.feature.policy.auth;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.Forward;
+import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.policy.SubrequestResponse;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.net.URLEncoder;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,7 +38,7 @@ final class ForwardAuth implements RequestFilter {
     private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie", "x-api-key", "x-auth-token");
 
     private final AuthConfig.Forward config;
-    private final RoutePlan service;
+    private final Map<Priority, RoutePlan> service = new EnumMap<>(Priority.class);
     private final List<HeaderName> copied;
     private final List<HeaderName> hiddenFromService;
     private final PolicyCounter allowed;
@@ -41,7 +47,11 @@ final class ForwardAuth implements RequestFilter {
 
     ForwardAuth(AuthConfig.Forward config, Pool pool, PolicyScope scope) {
         this.config = config;
-        service = new RoutePlan("auth", new Tally(), List.of(), new Forward(pool), List.of());
+        Tally tally = new Tally();
+        for (Priority priority : Priority.values()) {
+            Forwarding forwarding = Forwarding.of(RouteTimeouts.INHERITED, priority);
+            service.put(priority, new RoutePlan("auth", tally, List.of(), 0, new Forward(pool), forwarding, List.of()));
+        }
         copied = config.copyHeaders().stream().map(HeaderName::of).toList();
         hiddenFromService = config.copyHeaders().stream()
                 .filter(name -> !CREDENTIALS.contains(name.toLowerCase(Locale.ROOT)))
@@ -67,7 +77,11 @@ final class ForwardAuth implements RequestFilter {
         hiddenFromService.forEach(request::removeHeader);
         String head = AuthRequest.head(request, config);
         copied.forEach(request::removeHeader);
-        return request.subrequest(service, head, config.timeout().toNanos(), this::decide);
+        return request.subrequest(
+                requireNonNull(service.get(request.plan().forwarding().priority())),
+                head,
+                config.timeout().toNanos(),
+                this::decide);
     }
 
     private Decision decide(Request request, SubrequestResponse response) {
