@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -21,6 +22,7 @@ public record PoolCounters(
         LongAdder cacheServed,
         LongAdder cacheStaleOnError,
         FailureCounts failures,
+        OutcomeCounts outcomes,
         TierPicks picks,
         AffinityCounters affinity,
         EndpointLimiter limiter) {
@@ -38,6 +40,7 @@ public record PoolCounters(
                 new LongAdder(),
                 new LongAdder(),
                 new FailureCounts(),
+                new OutcomeCounts(),
                 new TierPicks(workers),
                 new AffinityCounters(),
                 new EndpointLimiter());

@@ -349,6 +349,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         count(outcome);
         if (outcome == CacheOutcome.STALE_ON_ERROR) {
             pool.counters().cacheStaleOnError().increment();
+            client.markCovered();
             breaker().onServedStale(client.worker().nowNanos());
         }
         if (outcome != CacheOutcome.MISS && outcome != CacheOutcome.REVALIDATED) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.http.Interception;
 import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -34,8 +35,10 @@ final class RouteCache implements Interceptor, ResponseFilter {
     static final HeaderName CACHE_STATUS = HeaderName.of("Cache-Status");
 
     /** For {@code only-if-cached} (RFC 9111 section 5.2.1.7). */
-    static final LocalResponse NOT_STORED =
-            LocalResponse.error(504, "not in the cache").failure("not_cached").build();
+    static final LocalResponse NOT_STORED = LocalResponse.error(504, "not in the cache")
+            .failure("not_cached")
+            .outcome(Outcome.REFUSED)
+            .build();
 
     private static final HeaderName IF_MATCH = HeaderName.of("If-Match");
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("If-Unmodified-Since");

@@ -1,10 +1,13 @@
 package io.millrace.proxy.stats.tally;
 
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
+import io.millrace.proxy.stats.outcome.UsualTime;
+
 /**
  * What has come of all that went one way: by one route of a listener, or through one endpoint.
  *
  * <p>Threading: any thread but a worker, which may have to wait. What ended lately is in it once {@link Ledger#addUp} has returned.
- * <br>Limits: 0.3 KiB, and up to 15 KiB for each phase that was ever timed.
+ * <br>Limits: 0.5 KiB, and up to 15 KiB for each phase that was ever timed.
  */
 public final class Tally {
 
@@ -21,9 +24,21 @@ public final class Tally {
     private final Latency connect = new Latency();
     private final Latency answer = new Latency();
     private final Latency total = new Latency();
+    private final OutcomeCounts outcomes = new OutcomeCounts();
+    private final UsualTime usualTime = new UsualTime();
     private long retries;
     private long bytesIn;
     private long bytesOut;
+
+    /** Threading: any thread, workers too. */
+    public OutcomeCounts outcomes() {
+        return outcomes;
+    }
+
+    /** Threading: any thread, workers too. */
+    public UsualTime usualTime() {
+        return usualTime;
+    }
 
     /** Threading: who has {@link #GUARD}. */
     void ended(int status, int againCount, long answerNanos, long totalNanos, long nowNanos) {

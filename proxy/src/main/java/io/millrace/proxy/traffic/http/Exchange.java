@@ -113,7 +113,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         this.http = http;
         this.worker = http.worker();
         this.downstream = downstream;
-        this.recorder = new ExchangeRecorder(http, counters);
+        this.recorder = new ExchangeRecorder(http, counters, downstream);
         this.request = new Request(worker, this);
         this.responder = new Responder(this);
         this.backend = new BackendCall(this);
@@ -525,6 +525,13 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (state != State.IDLE) {
             recorder.failed(failure, phase(), answering() || state == State.RESPONDING);
             end(false);
+        }
+    }
+
+    /** The client has sent FIN. It may still read the response. */
+    public void onClientInputEnded() {
+        if (state != State.IDLE && state != State.RESPONDING && !answering()) {
+            recorder.outcome.inputEnded(phase(), worker.nowNanos());
         }
     }
 

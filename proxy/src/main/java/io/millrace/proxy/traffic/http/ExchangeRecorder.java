@@ -35,6 +35,8 @@ final class ExchangeRecorder {
 
     private static final InstantSource WALL_CLOCK = WallClock.source();
 
+    final RequestOutcome outcome;
+
     private final HttpWorker http;
     private final Worker worker;
     private final HttpCounters counters;
@@ -61,7 +63,8 @@ final class ExchangeRecorder {
     /** Whether the request counts among {@link HttpCounters#errors}, whatever its status. */
     private boolean unserved;
 
-    ExchangeRecorder(HttpWorker http, HttpCounters counters) {
+    ExchangeRecorder(HttpWorker http, HttpCounters counters, DownstreamStream downstream) {
+        this.outcome = new RequestOutcome(counters.outcomes(), downstream);
         this.http = http;
         this.worker = http.worker();
         this.counters = counters;
@@ -87,6 +90,7 @@ final class ExchangeRecorder {
         countsBytes = true;
         unserved = false;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
+        outcome.begin(plan.tally(), nowNanos);
         if (marksShared) {
             marks = new Marks();
             marksShared = false;
@@ -122,6 +126,9 @@ final class ExchangeRecorder {
     void adopt(ExchangeRecorder ofFetch) {
         pool(requireNonNull(ofFetch.pool));
         course.adopt(ofFetch.course);
+        if (ofFetch.failure == null && ofFetch.course.status() < 400) {
+            outcome.backendSucceeded(worker.nowNanos());
+        }
         affinity(ofFetch.affinity);
         endpoint = ofFetch.endpoint;
         if (endpoint != null) {
@@ -165,6 +172,7 @@ final class ExchangeRecorder {
 
     void pool(Pool chosen) {
         pool = chosen;
+        outcome.pool(chosen);
         if (record != null) {
             record.pool(chosen.name());
         }
@@ -172,12 +180,14 @@ final class ExchangeRecorder {
 
     void connecting(Endpoint to, long nowNanos) {
         course.connecting(to.tally(), nowNanos);
+        outcome.endpoint(to);
         logEndpoint(to);
     }
 
     /** The request goes out to this endpoint. */
     void sending(Endpoint to, long nowNanos) {
         endpoint = to;
+        outcome.endpoint(to);
         course.found(to.tally(), nowNanos);
         logEndpoint(to);
         to.exchanges().increment();
@@ -194,10 +204,12 @@ final class ExchangeRecorder {
         course.end(worker.nowNanos());
         worker.reports().left(course);
         course.retried();
+        outcome.endpoint(null);
     }
 
     void received(long bytes) {
         course.received(bytes);
+        outcome.uploaded(worker.coarseNanos());
         worker.reports().moved(course);
     }
 
@@ -210,6 +222,7 @@ final class ExchangeRecorder {
 
     void upgraded() {
         counters.upgrades().increment();
+        outcome.end(course.status());
     }
 
     /** Counts a response that broke the grammar, and logs it once in a while. */
@@ -229,6 +242,7 @@ final class ExchangeRecorder {
             course.toldInstead(response.status());
         }
         failure = response.failure();
+        outcome.respondedLocally(response);
         if (response.isError()) {
             endedBy(Ending.By.RULES, Ending.Phase.REQUEST);
         }
@@ -245,6 +259,7 @@ final class ExchangeRecorder {
     void failed(Failure why, Ending.Phase phase, boolean statusSent) {
         countsBytes = false;
         failure = why.word();
+        outcome.failed(why, phase, statusSent, worker.nowNanos());
         unserved |= switch (why) {
             case NO_ROUTE, MISDIRECTED -> true;
             // Clients of a backend that never responds give up before any timeout of ours.
@@ -264,10 +279,10 @@ final class ExchangeRecorder {
         }
     }
 
-    void affinity(@Nullable AffinityOutcome outcome) {
-        affinity = outcome;
+    void affinity(@Nullable AffinityOutcome result) {
+        affinity = result;
         if (record != null) {
-            record.affinity(outcome);
+            record.affinity(result);
         }
     }
 
@@ -279,6 +294,7 @@ final class ExchangeRecorder {
             return;
         }
         counters.ended().increment();
+        outcome.end(course.status());
         if (unserved || course.status() >= 500) {
             counters.errors().increment();
         }

@@ -1,8 +1,12 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.policy.LocalResponse;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -40,6 +44,10 @@ public enum Failure {
     BODY_UNREADABLE(Side.INTERNAL, By.RESOURCES, 500, "cannot read the response body"),
     BUG(Side.INTERNAL, By.FAULT, 500, "internal error");
 
+    private static final List<Cause> CAUSES = Arrays.stream(values())
+            .map(each -> new Cause(each.outcome(), each.word))
+            .toList();
+
     private final Side side;
     private final By by;
     private final int status;
@@ -65,6 +73,18 @@ public enum Failure {
             error.header("Retry-After", Integer.toString(retryAfterSeconds));
         }
         return error.build();
+    }
+
+    private Outcome outcome() {
+        return switch (this) {
+            case QUEUE_FULL, QUEUE_TIMEOUT, OVERLOADED, OUT_OF_RESOURCES, OUT_OF_MEMORY -> Outcome.SHED;
+            default -> side == Side.DOWNSTREAM ? Outcome.REFUSED : Outcome.FAILED;
+        };
+    }
+
+    /** What the client got. Not for a client that has left, whose outcome depends on how long it waited. */
+    public Cause cause() {
+        return CAUSES.get(ordinal());
     }
 
     public Side side() {

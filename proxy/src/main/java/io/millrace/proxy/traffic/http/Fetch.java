@@ -83,6 +83,9 @@ public final class Fetch {
 
     void start(@Nullable Interception waiting, Forwarding route, Pool pool, RequestHead unedited, Exchange of) {
         client = waiting;
+        if (waiting != null) {
+            of.recorder.outcome.await(exchange.recorder.outcome);
+        }
         running().fetches.add(this);
         Forwarding edited = new Forwarding(
                 List.of(), route.bodyStages(), route.timeouts(), route.retries(), null, null, route.priority());

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.wire.Refusal;
@@ -10,6 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** What happened on an http listener since it was first configured. Threading: any thread. */
 public final class HttpCounters {
 
+    private final OutcomeCounts outcomes = new OutcomeCounts();
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder ended = new LongAdder();
     private final LongAdder errors = new LongAdder();
@@ -31,6 +33,10 @@ public final class HttpCounters {
             adders.put(each, new LongAdder());
         }
         return adders;
+    }
+
+    public OutcomeCounts outcomes() {
+        return outcomes;
     }
 
     public LongAdder exchanges() {

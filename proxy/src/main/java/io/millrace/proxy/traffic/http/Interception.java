@@ -182,6 +182,11 @@ public final class Interception {
 
     // ---- the response
 
+    /** The response that follows hides a failure of the pool. */
+    public void markCovered() {
+        exchange.recorder.outcome.covered(pool);
+    }
+
     /** Parses a complete HTTP/1.1 head that is given in parts. The caller may edit it before {@link #sendHead}. */
     public ResponseHead parseHead(byte[]... parts) {
         ResponseHead head = http.takeResponseHead();

@@ -103,6 +103,11 @@ public final class ResponseReceiver {
         call.passage.answered(Answer.ofStatus(status), nowNanos);
         if (EndpointErrors.isError(response, call.pool().keyRuleOrNull() == null)) {
             call.passage.countError();
+            if (status < 400 && EndpointErrors.isError(response, false)) {
+                recorder.outcome.grpcError(false, nowNanos);
+            }
+        } else if (status < 400) {
+            recorder.outcome.backendSucceeded(nowNanos);
         }
         recorder.course().answered(status, call.passage.sentNanos(), nowNanos);
         call.upstream().endpoint().answered(call.passage.sentNanos());
@@ -132,8 +137,8 @@ public final class ResponseReceiver {
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
-        recorder.upgraded();
         noteAnswer(response);
+        recorder.upgraded();
         responder.editUpgrade(response, bind(response));
         UpstreamStream switched = call.takeUpstream();
         exchange.release(true);
@@ -177,6 +182,9 @@ public final class ResponseReceiver {
         if (trailers != null
                 && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
             call.passage.countError();
+            if (EndpointErrors.isError(trailers, trailersLength, false)) {
+                recorder.outcome.grpcError(true, call.worker.nowNanos());
+            }
         }
         // A private connection enters no pool, so neither its PROXY header nor a refused upgrade can affect another
         // client.

@@ -1,8 +1,12 @@
 package io.millrace.proxy.traffic.l4;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /** Why a connection that carries bytes did not end by the word of both its peers, and whose doing that was. */
@@ -23,6 +27,9 @@ public enum ConnectionFailure {
     OUT_OF_RESOURCES(Side.INTERNAL),
     STOPPED(Side.INTERNAL),
     BUG(Side.INTERNAL);
+
+    private static final List<Cause> CAUSES =
+            Arrays.stream(values()).map(ConnectionFailure::newCause).toList();
 
     private final Side side;
     private final String word = name().toLowerCase(Locale.ROOT);
@@ -50,6 +57,19 @@ public enum ConnectionFailure {
             // No rule ends a connection that was let in.
             case FAULT, RULES -> BUG;
         };
+    }
+
+    private Cause newCause() {
+        return switch (this) {
+            case CLIENT_GONE, IDLE, STOPPED -> Cause.SERVED;
+            case QUEUE_FULL, QUEUE_TIMEOUT, OUT_OF_RESOURCES -> new Cause(Outcome.SHED, word);
+            case UNAVAILABLE, ENDPOINT_GONE, STALLED, BUG -> new Cause(Outcome.FAILED, word);
+        };
+    }
+
+    /** What the client got, unless it left before an endpoint was connected. */
+    public Cause cause() {
+        return CAUSES.get(ordinal());
     }
 
     public Side side() {

@@ -26,12 +26,16 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
+import io.millrace.proxy.stats.outcome.UsualTime;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
@@ -72,6 +76,7 @@ public final class TcpDownstream extends ProtocolConnection
     private final TcpSocket socket;
     private final TcpSettings settings;
     private final Map<ConnectionFailure, LongAdder> failures;
+    private final OutcomeCounts outcomes;
     private final long acceptedNanos;
     private final Passage passage = new Passage();
     private final Course course = new Course();
@@ -120,11 +125,13 @@ public final class TcpDownstream extends ProtocolConnection
             Worker worker,
             TcpSocket socket,
             TcpSettings settings,
-            Map<ConnectionFailure, LongAdder> failures) {
+            Map<ConnectionFailure, LongAdder> failures,
+            OutcomeCounts outcomes) {
         super(owner, worker);
         this.socket = socket;
         this.settings = settings;
         this.failures = failures;
+        this.outcomes = outcomes;
         this.acceptedNanos = worker.nowNanos();
         this.budgetStartNanos = acceptedNanos;
     }
@@ -433,6 +440,7 @@ public final class TcpDownstream extends ProtocolConnection
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         ConnectionFailure failure = whoOrNull == null ? null : ConnectionFailure.of(whoOrNull, phase);
+        ClientOutcome.count(cause(failure, phase), outcomes, settings.route().tally(), pool, target);
         if (failure != null) {
             failures.get(failure).increment();
             pool.counters().failures().add(failure.word());
@@ -448,6 +456,16 @@ public final class TcpDownstream extends ProtocolConnection
             settings.accessLog().write(worker, record);
             record = null;
         }
+    }
+
+    private Cause cause(ConnectionFailure failureOrNull, Phase phase) {
+        if (failureOrNull != ConnectionFailure.CLIENT_GONE || phase == Phase.DATA) {
+            return failureOrNull == null ? Cause.SERVED : failureOrNull.cause();
+        }
+        if (course.totalNanos() < UsualTime.MIN_WAIT_NANOS) {
+            return Cause.CANCELLED;
+        }
+        return queued ? Cause.QUEUED : Cause.SLOW_CONNECT;
     }
 
     private void reset(By who) {

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import java.util.Locale;
 
@@ -33,10 +35,22 @@ public enum EntranceFailure {
     BUG(By.FAULT);
 
     private final By by;
+    private final Cause cause;
     private final String word = name().toLowerCase(Locale.ROOT);
 
     EntranceFailure(By by) {
         this.by = by;
+        this.cause = switch (by) {
+            case CLIENT, STOP -> null;
+            case RULES, CLIENT_TIME -> new Cause(Outcome.REFUSED, word);
+            case RESOURCES -> new Cause(Outcome.SHED, word);
+            case FAULT, BACKEND, BACKEND_TIME -> new Cause(Outcome.FAILED, word);
+        };
+    }
+
+    /** Null for a connection that has asked for nothing, such as another balancer's TCP health check. */
+    Cause causeOrNull() {
+        return cause;
     }
 
     /** Who has ended the connection, as the access log says it. */

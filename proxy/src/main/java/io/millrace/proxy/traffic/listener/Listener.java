@@ -13,6 +13,8 @@ import io.millrace.proxy.net.quic.QuicConnection;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.net.tls.Alpn;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
@@ -69,6 +71,7 @@ public final class Listener implements ConnectionOwner {
     private final TlsCounters tlsCounters = new TlsCounters();
     private final ConcurrentMap<Integer, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
     private final UdpSide udp;
+    private final OutcomeCounts outcomes;
     private final LogBudget refusalLog = new LogBudget();
     private final LogBudget entranceLog = new LogBudget();
     private final LogBudget faultLog = new LogBudget();
@@ -93,6 +96,9 @@ public final class Listener implements ConnectionOwner {
         this.httpWorkers = httpWorkers;
         this.udp =
                 new UdpSide(name, () -> ((ListenerSettings.Udp) settings()).udp(), this::bandwidthGroupOrNull, process);
+        this.outcomes = protocol == Protocol.UDP
+                ? udp.counters().outcomes()
+                : protocol.speaksHttp() ? httpCounters.outcomes() : new OutcomeCounts();
     }
 
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
@@ -136,6 +142,11 @@ public final class Listener implements ConnectionOwner {
 
     public UdpCounters udpCounters() {
         return udp.counters();
+    }
+
+    /** What its clients got, including those that were turned away before their protocol began. */
+    public OutcomeCounts outcomes() {
+        return outcomes;
     }
 
     public LongAdder accepted() {
@@ -283,6 +294,7 @@ public final class Listener implements ConnectionOwner {
     private void fail(Worker worker, TcpSocket socket, Throwable fault) {
         failed.increment();
         logFault(worker, fault);
+        outcomes.add(EntranceFailure.BUG.causeOrNull());
         socket.close();
     }
 
@@ -302,6 +314,9 @@ public final class Listener implements ConnectionOwner {
 
     void countEntranceFailure(EntranceFailure failure) {
         entranceFailures.get(failure).increment();
+        if (failure.causeOrNull() != null) {
+            outcomes.add(failure.causeOrNull());
+        }
     }
 
     /** Writes the access log's line for a connection that ended before its protocol began. */
@@ -370,7 +385,7 @@ public final class Listener implements ConnectionOwner {
     ProtocolConnection newConnection(Worker worker, TcpSocket socket, PoolRoute routeOrNull) {
         if (settings() instanceof ListenerSettings.Tcp tcp) {
             TcpSettings settled = routeOrNull == null ? tcp.tcp() : tcp.tcp().with(routeOrNull);
-            return new TcpDownstream(this, worker, socket, settled, connectionFailures);
+            return new TcpDownstream(this, worker, socket, settled, connectionFailures, outcomes);
         }
         HttpWorker http = httpWorkers.get(worker.index());
         return Alpn.choseHttp2(socket)
@@ -389,6 +404,11 @@ public final class Listener implements ConnectionOwner {
     /** Counts a connection that found no slot. */
     void countRefused(Worker worker) {
         refused.increment();
+        int limit = settings().maxConnections();
+        outcomes.add(
+                limit > 0 && limit - open.get() <= process.limit() - process.open()
+                        ? Cause.LISTENER_FULL
+                        : Cause.NODE_FULL);
         if (refusalLog.tryTake(worker.coarseNanos())) {
             LOG.warn(
                     "listener {}: connection turned away, {} open here, {} in all (limits: {}, {})",

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.ReasonPhrases;
 import io.millrace.proxy.traffic.wire.ResponseHead;
@@ -29,6 +31,7 @@ public final class LocalResponse implements Decision {
     private final @Nullable BodySource source;
     private final @Nullable String errorText;
     private final @Nullable String failure;
+    private final Cause cause;
 
     private LocalResponse(Builder builder) {
         this.status = builder.status;
@@ -41,6 +44,7 @@ public final class LocalResponse implements Decision {
         this.source = builder.source;
         this.errorText = builder.errorText;
         this.failure = builder.failure;
+        this.cause = builder.cause();
     }
 
     private LocalResponse(LocalResponse model, BodySource streamed) {
@@ -51,6 +55,7 @@ public final class LocalResponse implements Decision {
         this.source = streamed;
         this.errorText = model.errorText;
         this.failure = model.failure;
+        this.cause = model.cause;
     }
 
     /** The same head with another body of the same length. */
@@ -100,6 +105,11 @@ public final class LocalResponse implements Decision {
         return failure;
     }
 
+    /** What the client got. */
+    public Cause cause() {
+        return cause;
+    }
+
     /** The body if it is an array, else empty. The array must not be changed. */
     public byte[] body() {
         return body;
@@ -137,6 +147,7 @@ public final class LocalResponse implements Decision {
         private @Nullable BodySource source;
         private @Nullable String errorText;
         private @Nullable String failure;
+        private @Nullable Outcome outcome;
 
         private Builder(int status) {
             if (status < 200 || status > 599) {
@@ -192,6 +203,20 @@ public final class LocalResponse implements Decision {
         public Builder failure(String word) {
             failure = word;
             return this;
+        }
+
+        /** The outcome of a {@link #failure}. By default it is failed with a 5xx status, and otherwise refused. */
+        public Builder outcome(Outcome result) {
+            outcome = result;
+            return this;
+        }
+
+        private Cause cause() {
+            if (failure == null) {
+                return status >= 500 ? Cause.LOCAL_5XX : errorText == null ? Cause.SERVED : Cause.LOCAL_4XX;
+            }
+            Outcome byStatus = status >= 500 ? Outcome.FAILED : Outcome.REFUSED;
+            return new Cause(outcome == null ? byStatus : outcome, failure);
         }
 
         /** Headers can only grow too large by repeating the request, so the result is then 431. */

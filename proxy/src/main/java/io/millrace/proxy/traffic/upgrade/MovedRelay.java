@@ -16,6 +16,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpCounts;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
@@ -24,6 +25,7 @@ import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
@@ -158,6 +160,13 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         By by = relay.endedByOrNull();
+        // A tunnel has had its outcome since its 101.
+        if (tunnel == null) {
+            Cause cause =
+                    by == null ? Cause.SERVED : ConnectionFailure.of(by, true).cause();
+            ClientOutcome.count(
+                    cause, binding.listener().outcomes(), binding.route(), binding.pool(), binding.endpoint());
+        }
         String failure = by == null || tunnel != null ? null : countFailure(ConnectionFailure.of(by, true));
         if (TrafficDebug.isEnabled()) {
             String kind = tunnel == null ? "connection" : "request";

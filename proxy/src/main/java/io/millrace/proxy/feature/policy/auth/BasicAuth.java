@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.proxy.feature.policy.auth.PasswordChecks.Result;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.Pause;
@@ -30,6 +31,7 @@ final class BasicAuth implements RequestFilter {
     private static final LocalResponse OVERLOADED = LocalResponse.error(503, "too many password checks")
             .header("Retry-After", "1")
             .failure("auth_overloaded")
+            .outcome(Outcome.SHED)
             .build();
 
     private final WatchedUsers users;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.auth;
 
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -40,6 +41,7 @@ enum TokenRefusal implements TokenChecks.Result {
         if (isError()) {
             return response.header("Retry-After", "1")
                     .failure(this == OVERLOADED ? "auth_overloaded" : "auth_failed")
+                    .outcome(this == OVERLOADED ? Outcome.SHED : Outcome.FAILED)
                     .build();
         }
         String challenge = "Bearer realm=\"api\"";

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.files;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.LocalAction;
@@ -36,7 +37,10 @@ final class StaticFiles implements LocalAction {
     private static final LocalResponse NOT_FOUND = error(404, "not found", "file_not_found");
     private static final LocalResponse FORBIDDEN = error(403, "permission denied", "file_forbidden");
     private static final LocalResponse UNREADABLE = error(500, "the file cannot be read", "file_error");
-    private static final LocalResponse OVERLOADED = error(503, "too many file requests", "files_overloaded");
+    private static final LocalResponse OVERLOADED = LocalResponse.error(503, "too many file requests")
+            .failure("files_overloaded")
+            .outcome(Outcome.SHED)
+            .build();
 
     /** Tells this route's entries in {@link HotFiles} from those of other routes and configurations. */
     private final long id = NEXT_ID.incrementAndGet();

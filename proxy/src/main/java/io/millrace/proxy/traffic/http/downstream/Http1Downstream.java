@@ -395,6 +395,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     @Override
     public void onInputEnd() {
         inputEnded = true;
+        exchange.onClientInputEnded();
         closeIfNothingCanFollow();
     }
 

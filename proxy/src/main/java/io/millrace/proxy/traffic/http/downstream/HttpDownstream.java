@@ -6,12 +6,15 @@ import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.HttpCounters;
@@ -128,7 +131,10 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     /** Counts a request that is not served for its syntax or size; it is told in the log once in a while. */
     final void noteRefused(Refusal refusal) {
         counters.refusals().get(refusal).increment();
-        recordRefused(refusal.status(), Ending.By.RULES, refusal.name().toLowerCase(Locale.ROOT));
+        recordRefused(
+                refusal.status(),
+                Ending.By.RULES,
+                new Cause(Outcome.REFUSED, refusal.name().toLowerCase(Locale.ROOT)));
         if (http.badMessageLog().tryTake(worker.coarseNanos())) {
             LOG.info(
                     "listener {}: request of {} refused with {}: {}",
@@ -143,7 +149,8 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     abstract Spoken spoken();
 
     /** Tells of a request that no exchange has begun with. */
-    final void recordRefused(int status, Ending.By by, String why) {
+    final void recordRefused(int status, Ending.By by, Cause why) {
+        ClientOutcome.count(why, counters.outcomes(), settings.unrouted().tally(), null, null);
         long nowNanos = worker.nowNanos();
         Course course = http.refused();
         course.begin(settings.unrouted().tally(), nowNanos, nowNanos);
@@ -154,7 +161,7 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         if (log != null) {
             AccessRecord record = http.takeRecord();
             record.begin(client, spoken(), course);
-            record.end(Ending.of(by, Ending.Phase.REQUEST), why);
+            record.end(Ending.of(by, Ending.Phase.REQUEST), why.word());
             log.write(worker, record);
             http.giveBack(record);
         }
@@ -163,14 +170,14 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     /** Counts and logs a request head that came too slowly. {@code status} is 0 if it gets no response. */
     final void noteHeadTimeout(int status) {
         counters.failures().get(Failure.HEAD_TIMEOUT).increment();
-        recordRefused(status, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.word());
+        recordRefused(status, Failure.HEAD_TIMEOUT.by(), Failure.HEAD_TIMEOUT.cause());
     }
 
     /** Counts and logs a request head that is given up to keep the node within its memory budget. */
     final void noteHeadShed(int status) {
         worker.memory().countShed(ShedKind.HEAD);
         counters.failures().get(Failure.OUT_OF_MEMORY).increment();
-        recordRefused(status, Failure.OUT_OF_MEMORY.by(), Failure.OUT_OF_MEMORY.word());
+        recordRefused(status, Failure.OUT_OF_MEMORY.by(), Failure.OUT_OF_MEMORY.cause());
     }
 
     /** Tells of the program's own fault, if that was the cause of an end. */

@@ -7,6 +7,8 @@ import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.ShedKind;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
@@ -266,7 +268,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     /** What came is no request by the rules of its protocol, and no exchange has begun with it. */
     private void refuseMalformed() {
         String why = spoken() == Spoken.HTTP_2 ? "malformed_http2" : "malformed_http3";
-        connection.recordRefused(0, Ending.By.RULES, why);
+        connection.recordRefused(0, Ending.By.RULES, new Cause(Outcome.REFUSED, why));
         breakOff();
     }
 

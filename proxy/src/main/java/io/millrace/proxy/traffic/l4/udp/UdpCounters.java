@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.l4.udp;
 
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -13,7 +14,8 @@ public record UdpCounters(
         LongAdder clientBytes,
         LongAdder endpointDatagrams,
         LongAdder endpointBytes,
-        Map<Drop, LongAdder> drops) {
+        Map<Drop, LongAdder> drops,
+        OutcomeCounts outcomes) {
 
     public UdpCounters() {
         this(
@@ -24,7 +26,8 @@ public record UdpCounters(
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
-                adders(Drop.class));
+                adders(Drop.class),
+                new OutcomeCounts());
     }
 
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
@@ -37,5 +40,8 @@ public record UdpCounters(
 
     void drop(Drop reason) {
         drops.get(reason).increment();
+        if (reason.causeOrNull() != null) {
+            outcomes.add(reason.causeOrNull());
+        }
     }
 }

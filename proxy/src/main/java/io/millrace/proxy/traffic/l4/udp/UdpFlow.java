@@ -10,11 +10,15 @@ import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.socket.UdpLink;
 import io.millrace.proxy.net.socket.UdpLinkHandler;
 import io.millrace.proxy.net.socket.UdpPort;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,6 +34,11 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     /** So that a call of hours shows while it lasts, and a question with its answer is one report. */
     private static final int REPORTED_EACH_BYTES = 64 * 1024;
 
+    private static final Cause UNREACHABLE = new Cause(Outcome.FAILED, FlowEnd.ENDPOINT_LOST.failureOrNull());
+    private static final Cause FAULT = new Cause(Outcome.FAILED, FlowEnd.FAILED.failureOrNull());
+    private static final Cause NO_RESPONSE = new Cause(Outcome.FAILED, "no_response");
+    private static final Cause EVICTED = new Cause(Outcome.SHED, FlowEnd.EVICTED.failureOrNull());
+
     private final UdpRelay relay;
     private final Worker worker;
     private final UdpPort port;
@@ -43,6 +52,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     private UdpLink link;
     private Object routing;
     private boolean answered;
+    private boolean unreachable;
 
     /** With {@code requests}: how many more datagrams go here before the next pick. */
     private int turnLeft;
@@ -99,6 +109,19 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
 
     UdpPort port() {
         return port;
+    }
+
+    /** Counts its outcome. A flow that is only moved or evicted loses nothing unless a response is due. */
+    void count(FlowEnd reason, OutcomeCounts listener) {
+        boolean responseDue = settings.responses() > 0 && answers() == 0;
+        Cause cause = switch (reason) {
+            case ANSWERED, STOPPED -> Cause.SERVED;
+            case IDLE -> responseDue ? NO_RESPONSE : Cause.SERVED;
+            case EVICTED -> responseDue ? EVICTED : Cause.SERVED;
+            case ENDPOINT_LOST -> unreachable || responseDue ? UNREACHABLE : Cause.SERVED;
+            case FAILED -> FAULT;
+        };
+        ClientOutcome.count(cause, listener, null, settings.pool(), endpoint);
     }
 
     /** Has a line written, if there is a log. To be called once, after {@link #release}. */
@@ -329,6 +352,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         if (betweenTurns) {
             begin(nowNanos);
         }
+        unreachable = true;
         passage.failed(nowNanos);
         endpoint.connectFailures().increment();
         endpoint.unreachable(phrase, nowNanos);

@@ -273,6 +273,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             }
             if (!awaitsChecks || !held.tryHold(pool, routing, port, from, to, payload)) {
                 pool.counters().unavailable().increment();
+                pool.counters().outcomes().add(Drop.NO_ENDPOINT.causeOrNull());
                 counters.drop(Drop.NO_ENDPOINT);
             }
             return null;
@@ -284,6 +285,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             if (failed.size() < MAX_ENDPOINTS_TRIED && endpoint.passOver().failedLately(nowNanos)) {
                 return connectOrNull(key, port, from, to, payload, current, failed);
             }
+            pool.counters().outcomes().add(Drop.NO_ENDPOINT.causeOrNull());
             counters.drop(Drop.NO_ENDPOINT);
             return null;
         }
@@ -364,6 +366,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         flow.release();
         if (!isPaused(flow.port())) {
             flow.log(reason);
+            flow.count(reason, counters.outcomes());
             counters.ended().get(reason).increment();
         }
         seats.giveBack();

@@ -1,0 +1,61 @@
+package io.millrace.proxy.stats.outcome;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The outcomes at one listener, route, pool or endpoint since it was first configured.
+ *
+ * <p>Threading: any thread, without a lock. Limits: one counter for each cause that has occurred here.
+ */
+@NullMarked
+public final class OutcomeCounts {
+
+    private record Counter(Cause cause, LongAdder count) {}
+
+    private static final Counter[] NONE = {};
+
+    private final AtomicReference<Counter[]> counters = new AtomicReference<>(NONE);
+
+    public void add(Cause cause) {
+        while (true) {
+            Counter[] known = counters();
+            for (Counter counter : known) {
+                if (counter.cause().equals(cause)) {
+                    counter.count().increment();
+                    return;
+                }
+            }
+            Counter[] grown = Arrays.copyOf(known, known.length + 1);
+            grown[known.length] = new Counter(cause, new LongAdder());
+            counters.compareAndSet(known, grown);
+        }
+    }
+
+    public long count(Outcome outcome) {
+        long sum = 0;
+        for (Counter counter : counters()) {
+            if (counter.cause().outcome() == outcome) {
+                sum += counter.count().sum();
+            }
+        }
+        return sum;
+    }
+
+    public OutcomeSnapshot snapshot() {
+        Map<Cause, Long> counts = new HashMap<>();
+        for (Counter counter : counters()) {
+            counts.put(counter.cause(), counter.count().sum());
+        }
+        return new OutcomeSnapshot(counts);
+    }
+
+    private Counter[] counters() {
+        return Objects.requireNonNull(counters.get());
+    }
+}

@@ -1,0 +1,165 @@
+package io.millrace.proxy.traffic.http;
+
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
+import io.millrace.proxy.stats.outcome.UsualTime;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.accesslog.Ending;
+import io.millrace.proxy.traffic.client.ClientOutcome;
+import io.millrace.proxy.traffic.policy.LocalResponse;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the {@link Outcome} of one request, and counts it once. A fetch or a mirrored request never begins here, so it
+ * counts nowhere. An authentication subrequest shows only at its own pool and endpoint.
+ *
+ * <p>Threading: the worker of the client's connection. Reused for each request.
+ */
+@NullMarked
+final class RequestOutcome {
+
+    private final OutcomeCounts listener;
+    private final DownstreamStream downstream;
+
+    /** Null unless a request has yet to be counted. */
+    private @Nullable Tally route;
+
+    private @Nullable Pool pool;
+    private @Nullable Endpoint endpoint;
+    /** That of the fetch which this request waits for. */
+    private @Nullable RequestOutcome fetch;
+
+    private Cause cause = Cause.SERVED;
+    private long begunNanos;
+    private long waitingSinceNanos;
+
+    RequestOutcome(OutcomeCounts listener, DownstreamStream downstream) {
+        this.listener = listener;
+        this.downstream = downstream;
+    }
+
+    void begin(Tally ofRoute, long nowNanos) {
+        route = ofRoute;
+        pool = null;
+        endpoint = null;
+        cause = Cause.SERVED;
+        begunNanos = nowNanos;
+        waitingSinceNanos = nowNanos;
+    }
+
+    void pool(Pool chosen) {
+        pool = chosen;
+    }
+
+    void endpoint(@Nullable Endpoint current) {
+        endpoint = current;
+    }
+
+    private @Nullable Endpoint endpoint() {
+        return fetch == null ? endpoint : fetch.endpoint;
+    }
+
+    void await(RequestOutcome ofFetch) {
+        fetch = ofFetch;
+    }
+
+    /** The time of an upload is not part of the wait. */
+    void uploaded(long nowNanos) {
+        waitingSinceNanos = Math.max(waitingSinceNanos, nowNanos);
+    }
+
+    /** Errors are often fast, so only successes show what is usual. */
+    void backendSucceeded(long nowNanos) {
+        Endpoint from = endpoint();
+        if (route != null && from != null) {
+            route.usualTime().responded(from.tally().usualTime(), waitingSinceNanos, nowNanos);
+        }
+    }
+
+    /** A gRPC server reports an error of its own. At the client's deadline it only does what the client is about to. */
+    void grpcError(boolean statusSent, long nowNanos) {
+        if (!atDeadline(nowNanos)) {
+            cause = Cause.GRPC_ERROR;
+        } else if (!statusSent) {
+            cause = leaving(Ending.Phase.ANSWER_HEAD, nowNanos);
+        }
+    }
+
+    void respondedLocally(LocalResponse response) {
+        cause = response.cause();
+        if (cause.outcome() != Outcome.SERVED) {
+            // After an internal redirect, the endpoint has done its part.
+            endpoint = null;
+            fetch = null;
+        }
+    }
+
+    void covered(Pool failing) {
+        pool = failing;
+        cause = Cause.STALE;
+    }
+
+    void failed(Failure why, Ending.Phase phase, boolean statusSent, long nowNanos) {
+        if (why.by() == Ending.By.CLIENT) {
+            cause = statusSent ? cause : leaving(phase, nowNanos);
+            return;
+        }
+        boolean clientStoppedReading = why == Failure.STALLED && statusSent && !downstream.writable();
+        if (!clientStoppedReading) {
+            cause = why.cause();
+        }
+    }
+
+    /**
+     * An HTTP/1 client has sent FIN, and the exchange goes on. A half-close follows its request at once, so a late FIN is
+     * a client that has left. It counts now, because the response may never come.
+     */
+    void inputEnded(Ending.Phase phase, long nowNanos) {
+        Cause left = leaving(phase, nowNanos);
+        if (left.outcome() == Outcome.ABANDONED) {
+            count(left);
+        }
+    }
+
+    private Cause leaving(Ending.Phase phase, long nowNanos) {
+        if (route == null) {
+            return cause;
+        }
+        Cause overdue = switch (phase) {
+            case QUEUE -> Cause.QUEUED;
+            case CONNECT -> Cause.SLOW_CONNECT;
+            default -> pool == null ? Cause.SLOW_POLICY : Cause.SLOW_RESPONSE;
+        };
+        boolean sent = overdue.equals(Cause.SLOW_RESPONSE);
+        if (sent && !downstream.requestComplete()) {
+            return Cause.CANCELLED;
+        }
+        Endpoint at = sent ? endpoint() : null;
+        UsualTime ofEndpoint = at == null ? null : at.tally().usualTime();
+        return route.usualTime().left(ofEndpoint, waitingSinceNanos, atDeadline(nowNanos), nowNanos)
+                ? overdue
+                : Cause.CANCELLED;
+    }
+
+    /** The client's clock started a little earlier. */
+    private boolean atDeadline(long nowNanos) {
+        return nowNanos - begunNanos >= downstream.callNanos() / 10 * 9;
+    }
+
+    /** The request is over, or has become a tunnel. */
+    void end(int status) {
+        count(status >= 500 && cause.equals(Cause.SERVED) ? Cause.BACKEND_5XX : cause);
+        fetch = null;
+    }
+
+    private void count(Cause result) {
+        if (route != null) {
+            ClientOutcome.count(result, listener, route, pool, endpoint());
+            route = null;
+        }
+    }
+}
