@@ -56,7 +56,7 @@ final class CheckCommand implements Callable<Integer> {
     private int explain(Config config) {
         try {
             for (ListenerConfig listener : explain.listeners(config.listeners())) {
-                List<String> lines = RouteExplanation.of(listener, explain.head(), explain.client());
+                List<String> lines = RouteExplanation.of(listener, config.pools(), explain.head(), explain.client());
                 spec.commandLine().getOut().println("\n" + String.join("\n", lines));
             }
             return ExitCode.FINE;

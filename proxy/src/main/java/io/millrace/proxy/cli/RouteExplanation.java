@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.OverloadConfig;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.ActionConfig;
@@ -43,17 +45,20 @@ final class RouteExplanation {
     private static final String NO_CLIENT = "client    unknown, so no source matches; name one with --client";
 
     private final ListenerConfig listener;
+    private final List<PoolConfig> pools;
     private final RequestHead head;
     private final List<String> lines = new ArrayList<>();
 
-    private RouteExplanation(ListenerConfig listener) {
+    private RouteExplanation(ListenerConfig listener, List<PoolConfig> pools) {
+        this.pools = pools;
         this.listener = listener;
         this.head = new RequestHead(RouteTables.headRules(listener));
     }
 
     /** @param peer null if unknown; access lists are then shown without a verdict */
-    static List<String> of(ListenerConfig listener, String request, @Nullable InetAddress peer) {
-        RouteExplanation explanation = new RouteExplanation(listener);
+    static List<String> of(
+            ListenerConfig listener, List<PoolConfig> pools, String request, @Nullable InetAddress peer) {
+        RouteExplanation explanation = new RouteExplanation(listener, pools);
         explanation.explain(request.getBytes(UTF_8), peer);
         return explanation.lines;
     }
@@ -143,6 +148,19 @@ final class RouteExplanation {
         explainPolicies(route, client, policy -> !policy.protects());
         String unrouted = listener.protocol().speaksHttp() ? "respond 404" : "close the connection";
         line("action", route == null ? unrouted : route.action().describe());
+        if (route != null && listener.protocol().speaksHttp()) {
+            pools.stream()
+                    .filter(pool -> route.action().pools().contains(pool.name()))
+                    .forEach(this::explainOverload);
+        }
+    }
+
+    private void explainOverload(PoolConfig pool) {
+        OverloadConfig overload = pool.connections().overload();
+        if (overload != null) {
+            String spill = overload.spill() ? " spills to its next tier, then" : "";
+            line("overload", "pool " + pool.name() + spill + " sheds by priority with 503");
+        }
     }
 
     private void explainOtherRoute(RouteConfig other) {

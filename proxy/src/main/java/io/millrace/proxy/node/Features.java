@@ -19,6 +19,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.links.LinksFeature(),
             new io.millrace.proxy.feature.discovery.DiscoveryFeature(),
             new io.millrace.proxy.feature.gtm.GtmFeature(),
+            new io.millrace.proxy.feature.overload.OverloadFeature(),
             new io.millrace.proxy.feature.capacity.CapacityFeature(),
             new io.millrace.proxy.feature.drill.DrillFeature(),
             new io.millrace.proxy.feature.ha.HaFeature(),

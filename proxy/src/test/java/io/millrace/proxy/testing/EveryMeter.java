@@ -63,6 +63,7 @@ public final class EveryMeter implements AutoCloseable {
                 bandwidth-groups: [ { name: public, rate: 1Gbit } ]
                 pools:
                   - name: app
+                    overload: on
                     affinity: { table: { on: source } }
                     zones: [ { name: a, capacity: 1M, endpoints: [ "%2$s" ] } ]
                   - name: new

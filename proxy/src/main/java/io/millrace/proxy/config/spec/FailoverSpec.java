@@ -20,7 +20,7 @@ final class FailoverSpec {
         MANUAL
     }
 
-    private static final Key<Double> OVERPROVISIONING = Key.withDefault(
+    static final Key<Double> OVERPROVISIONING = Key.withDefault(
             "overprovisioning",
             Portions.offOrFactor("1", "10"),
             "1.4",

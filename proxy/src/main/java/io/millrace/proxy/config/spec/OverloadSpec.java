@@ -1,33 +1,108 @@
 package io.millrace.proxy.config.spec;
 
 import io.millrace.proxy.config.OverloadConfig;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.OffOr;
+import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The pool keys that make up an {@link OverloadConfig}. */
+/** The pool keys that make up an {@link OverloadConfig}, the key {@code priority}, and their warnings. */
 @NullMarked
 public final class OverloadSpec {
 
-    public static final Key<Boolean> SPILL = Key.withDefault(
+    private static final Key<Boolean> SPILL = Key.withDefault(
             "spill",
             Scalars.bool(),
             "false",
             "Send requests that the active tier cannot take to the next tier before shedding any");
 
-    public static final Key<Values> OVERLOAD = Key.optional(
+    static final Key<Values> OVERLOAD = Key.optional(
             "overload",
             new OffOr(new Section(List.of(SPILL))),
             "off",
             "Overload control for HTTP: on learns a concurrency limit for each endpoint, sheds the excess by priority,"
                     + " and fails over from slow endpoints and zones");
 
+    public static final Key<Priority> PRIORITY = Key.optional(
+            "priority",
+            Scalars.oneOf(Priority.class),
+            "normal, or on a route the listener's",
+            "A pool with overload sheds low requests first and high requests last (http only)");
+
     private OverloadSpec() {}
+
+    /** Warns of keys that do not do what they suggest, in a file without errors. */
+    static void warn(Values root, Set<String> httpPools, Reading reading) {
+        Set<String> controlled = new HashSet<>();
+        for (Located<Values> each : root.items(ConfigSpec.POOLS)) {
+            Values pool = each.value();
+            if (pool.of(OVERLOAD) == null) {
+                continue;
+            }
+            controlled.add(pool.of(PoolSpec.NAME));
+            if (!httpPools.contains(pool.of(PoolSpec.NAME))) {
+                reading.warn(
+                        pool.located(OVERLOAD).spot(),
+                        "no http or https listener uses this pool, so no limit is learned and nothing is shed;"
+                                + " to limit TCP connections, set limits.per-endpoint");
+            } else if (pool.of(OVERLOAD).of(SPILL)) {
+                warnOfSpill(pool, reading);
+            }
+        }
+        root.items(ConfigSpec.LISTENERS).forEach(listener -> warnOfPriorities(listener.value(), controlled, reading));
+    }
+
+    private static void warnOfSpill(Values pool, Reading reading) {
+        Spot spill = pool.of(OVERLOAD).located(SPILL).spot();
+        long tiers = PoolSpec.zones(pool).stream()
+                .map(zone -> PoolSpec.tier(zone.value()))
+                .distinct()
+                .count();
+        if (tiers < 2 && !PoolSpec.discovers(pool)) {
+            reading.warn(spill, "spill has no effect without a second tier; add a zone with role: backup");
+        } else if (pool.of(PoolSpec.FAILOVER).of(FailoverSpec.OVERPROVISIONING) == 0) {
+            reading.warn(
+                    spill,
+                    "spill uses two tiers at once, although failover.overprovisioning is off;"
+                            + " remove spill if only one tier may be active");
+        }
+    }
+
+    private static void warnOfPriorities(Values listener, Set<String> controlled, Reading reading) {
+        boolean ofListener =
+                PolicySpec.listenerPools(listener).map(Located::value).anyMatch(controlled::contains);
+        boolean anywhere = ofListener;
+        for (Located<Values> route : listener.items(ListenerSpec.ROUTES)) {
+            if (ofListener
+                    || PolicySpec.routePools(route.value()).map(Located::value).anyMatch(controlled::contains)) {
+                anywhere = true;
+            } else {
+                warnOfPriority(route.value(), reading);
+            }
+        }
+        if (!anywhere) {
+            warnOfPriority(listener, reading);
+        }
+    }
+
+    private static void warnOfPriority(Values owner, Reading reading) {
+        if (owner.says(PRIORITY)) {
+            reading.warn(
+                    owner.located(PRIORITY).spot(),
+                    "priority has no effect unless these requests go to a pool with overload: on;"
+                            + " it does not change which route matches");
+        }
+    }
 
     static @Nullable OverloadConfig build(Values pool) {
         Values overload = pool.of(OVERLOAD);

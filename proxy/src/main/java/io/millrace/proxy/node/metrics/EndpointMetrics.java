@@ -38,7 +38,7 @@ final class EndpointMetrics {
         http2.setRows(endpoints.stream().filter(Endpoint::maySpeakHttp2).toList());
     }
 
-    private static Tags tags(Endpoint endpoint) {
+    static Tags tags(Endpoint endpoint) {
         Endpoint.Identity identity = endpoint.identity();
         return Tags.of("pool", identity.pool(), "zone", identity.zone(), "endpoint", identity.hostAndPort());
     }

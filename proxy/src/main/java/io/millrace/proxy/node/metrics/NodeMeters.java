@@ -38,6 +38,7 @@ public final class NodeMeters {
     private final HealthMeters health;
     private final EndpointMetrics endpoints;
     private final PoolMeters pools;
+    private final OverloadMetrics overload;
     private final RouteMetrics routes;
     private final HostNames hostNames;
     private final CertificateWatch certificates;
@@ -49,6 +50,7 @@ public final class NodeMeters {
         this.health = new HealthMeters(health);
         this.endpoints = new EndpointMetrics(registry, this.health);
         this.pools = new PoolMeters(registry, this.health);
+        this.overload = new OverloadMetrics(registry);
         this.routes = new RouteMetrics(registry);
         this.hostNames = hostNames;
         this.certificates = certificates;
@@ -88,6 +90,7 @@ public final class NodeMeters {
                         .forEach(counter ->
                                 want(wanted, counter, meters -> ListenerMeters.addPolicy(meters, name, counter))));
         pools.update(active.all());
+        overload.update(active.all());
         endpoints.update(active.all());
         sessions.forEach((pool, tables) ->
                 tables.forEach(table -> want(wanted, table, meters -> addSessions(meters, pool, table))));

@@ -2,8 +2,7 @@ package io.millrace.proxy.feature.policy.priority;
 
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.config.policy.PolicyConfig;
-import io.millrace.proxy.config.schema.Key;
-import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.spec.OverloadSpec;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -14,12 +13,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class PrioritySpec extends PolicyType<Priority, PrioritySpec.Settings> {
 
-    private static final Key<Priority> KEY = Key.optional(
-            "priority",
-            Scalars.oneOf(Priority.class),
-            "the listener's, or normal",
-            "A pool with overload sheds low requests first and high requests last (http only)");
-
     record Settings(Priority priority) implements PolicyConfig {
         @Override
         public String describe() {
@@ -28,7 +21,7 @@ public final class PrioritySpec extends PolicyType<Priority, PrioritySpec.Settin
     }
 
     public PrioritySpec() {
-        super(KEY, Phase.FORWARDING, Merge.REPLACE);
+        super(OverloadSpec.PRIORITY, Phase.FORWARDING, Merge.REPLACE);
     }
 
     @Override

@@ -13,6 +13,7 @@ import {GtmView} from './gtm.js';
 import {History} from './history.js';
 import {Link} from './link.js';
 import {NowView} from './now.js';
+import {OverloadView} from './overload.js';
 import {pictureOf} from './picture.js';
 import {ReloadPanel} from './reload.js';
 import {SteerDialog} from './steer.js';
@@ -60,7 +61,7 @@ const views = [top, new NowView(orders), traffic, gtm,
   new EgressView(document.getElementById('traffic'), orders),
   new DrillBanner(document.getElementById('drill'), (drill) => stopDrill.ask(drill)),
   new ReloadPanel(beside, dialogs, api),
-  new CacheView(beside), new CertificatesView(beside),
+  new OverloadView(beside), new CacheView(beside), new CertificatesView(beside),
   new DrillPanel(beside, api, (picture) => newDrill.ask(picture)),
   new CapacityView(beside, api.get), new EventsView(beside), new AccountView(beside, (pool, client) => link.endpointOf(pool, client))];
 

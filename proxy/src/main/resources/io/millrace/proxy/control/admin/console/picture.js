@@ -38,6 +38,7 @@ export function pictureOf(report, history) {
     drill: report.drill,
     reload: report.reload,
     capacity: report.capacity,
+    overload: report.overload,
     cache,
     acme: report.acme,
     links: report.links ?? [],
