@@ -46,7 +46,7 @@ class ArchitectureTest {
      */
     private static final List<String> ORDER = List.of("""
             cli cli.upgrade cli.demo cli.rehearsal
-            node.admin node.reload node node.metrics node.cluster
+            node.admin node.reload node node.problems node.metrics node.cluster
             feature
             control control.client control.admin control.report control.decision control.store
             traffic.upgrade traffic.listener traffic.http.downstream traffic.http.upstream traffic.http

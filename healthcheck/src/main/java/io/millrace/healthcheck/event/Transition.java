@@ -101,7 +101,13 @@ public record Transition(
         CERTIFICATE_RENEWED(false),
         /** The discovered endpoints of a pool may be out of date. */
         DISCOVERY_STALE(true),
-        DISCOVERY_BACK(false);
+        DISCOVERY_BACK(false),
+        /** Clients have gone unserved for several seconds. */
+        CLIENTS_UNSERVED(true),
+        CLIENTS_SERVED(false),
+        /** A log cannot be written, or drops lines. */
+        LOG_FAILING(true),
+        LOG_RESTORED(false);
 
         private final boolean trouble;
 
@@ -157,7 +163,11 @@ public record Transition(
                         CERTIFICATE_FAILING,
                         CERTIFICATE_RENEWED,
                         DISCOVERY_STALE,
-                        DISCOVERY_BACK -> true;
+                        DISCOVERY_BACK,
+                        CLIENTS_UNSERVED,
+                        CLIENTS_SERVED,
+                        LOG_FAILING,
+                        LOG_RESTORED -> true;
             };
         }
     }

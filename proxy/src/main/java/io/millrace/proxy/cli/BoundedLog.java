@@ -2,7 +2,10 @@ package io.millrace.proxy.cli;
 
 import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.millrace.proxy.traffic.log.ProcessLog;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -16,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class BoundedLog extends AsyncAppender {
     private final Semaphore places;
+    private final CountDownLatch stopping = new CountDownLatch(1);
     private final AtomicLong dropped = new AtomicLong();
 
     BoundedLog(int queuedLines) {
@@ -32,6 +36,22 @@ final class BoundedLog extends AsyncAppender {
             super.append(event);
         } else {
             dropped.incrementAndGet();
+            ProcessLog.FAULTS.onOverflow();
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopping.countDown();
+        super.stop();
+    }
+
+    boolean stopsWithin(long nanos) {
+        try {
+            return stopping.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return true;
         }
     }
 

@@ -3,14 +3,21 @@ package io.millrace.proxy.cli;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.traffic.log.JsonLine;
 import io.millrace.proxy.traffic.log.ProcessLog;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.TimeZone;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Log events as lines: time, level, the last part of the logger's name, message; or as {@link JsonLine}s.
@@ -23,6 +30,9 @@ import java.util.TimeZone;
 final class LogLines extends AppenderBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
+
+    private static final OutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final PrintStream out;
     private final BoundedLog log;
@@ -51,8 +61,28 @@ final class LogLines extends AppenderBase<ILoggingEvent> {
                 shortName(event.getLoggerName()),
                 String.valueOf(event.getFormattedMessage()),
                 stack);
-        out.print(lines);
-        out.flush();
+        if (!out.checkError()) {
+            out.print(lines);
+        }
+        // checkError also flushes.
+        if (out.checkError()) {
+            writeDirectly(lines.toString().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /**
+     * Writes to standard error, and retries until that works or the log stops. Why: a PrintStream that has failed
+     * once reports neither the cause nor the recovery.
+     */
+    private void writeDirectly(byte[] lines) {
+        do {
+            try {
+                STANDARD_ERROR.write(lines);
+                return;
+            } catch (IOException e) {
+                ProcessLog.FAULTS.onError(String.valueOf(e.getMessage()), NanoClock.now());
+            }
+        } while (!log.stopsWithin(RETRY_NANOS));
     }
 
     private static void appendLine(

@@ -33,7 +33,7 @@ record NodeStatus(StatusReport core, List<Line> summaries, List<Line> tables) {
         }
         return core.problems() != null
                 ? status
-                : new NodeStatus(core.withProblems(problems), status.summaries, status.tables);
+                : new NodeStatus(core.withProblems(problems, List.of()), status.summaries, status.tables);
     }
 
     private <T> void add(StatusMember<T> member, AdminClient.Answer answer, List<ProblemReport> problems)

@@ -87,7 +87,7 @@ final class Tables {
     static List<Line> pools(List<PoolReport> pools) {
         TextTable table = new TextTable("POOL", "AVAILABLE", "TIERS", "P50", "P99", "UNSERVED", "STATE");
         for (PoolReport pool : pools) {
-            Condition condition = Condition.ofPool(pool);
+            Condition condition = Condition.ofPool(pool).with(pool.recent());
             table.add(
                     Tone.of(condition.severity()),
                     pool.name(),
@@ -113,7 +113,7 @@ final class Tables {
                 "POOL", "ENDPOINT", "ZONE", "WEIGHT", "SHARE", "ACTIVE", "SERVED", "FAILED", "P99", "STATE");
         for (Member member : members) {
             EndpointReport endpoint = member.endpoint();
-            Condition condition = Condition.ofEndpoint(endpoint);
+            Condition condition = Condition.ofEndpoint(endpoint).with(endpoint.recent());
             table.add(
                     Tone.of(condition.severity()),
                     member.pool(),

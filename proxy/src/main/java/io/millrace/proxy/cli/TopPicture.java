@@ -76,7 +76,7 @@ final class TopPicture {
             List<Member> members = Member.of(List.of(pool));
             long served = members.stream().mapToLong(this::served).sum();
             long failed = members.stream().mapToLong(this::failed).sum();
-            Condition condition = Condition.ofPool(pool);
+            Condition condition = Condition.ofPool(pool).with(pool.recent());
             table.add(
                     Tone.of(condition.severity()),
                     pool.name(),
@@ -94,7 +94,7 @@ final class TopPicture {
         TextTable table = new TextTable("ENDPOINT", "PER SECOND", "FAILED", "P99", "ACTIVE", "SHARE", "STATE");
         for (Member member : Member.of(now.pools())) {
             EndpointReport endpoint = member.endpoint();
-            Condition condition = Condition.ofEndpoint(endpoint);
+            Condition condition = Condition.ofEndpoint(endpoint).with(endpoint.recent());
             table.add(
                     Tone.of(condition.severity()),
                     member.pool() + "/" + endpoint.name(),

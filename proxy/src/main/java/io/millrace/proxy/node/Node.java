@@ -36,6 +36,7 @@ import io.millrace.proxy.node.metrics.MemoryMetrics;
 import io.millrace.proxy.node.metrics.NodeMeters;
 import io.millrace.proxy.node.metrics.ProcessMeters;
 import io.millrace.proxy.node.metrics.RouteTallies;
+import io.millrace.proxy.node.problems.ProblemWatch;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
@@ -82,6 +83,7 @@ public final class Node {
     private final ConnectionTransfer connections;
     private final NodeSessions sessions;
     private final NodeMeters nodeMeters;
+    private final ProblemWatch problems;
     /** Set once, as soon as the rest of the node is constructed. */
     private NodeFeatures features;
 
@@ -132,6 +134,7 @@ public final class Node {
         connections = new ConnectionTransfer(
                 workers, new ConnectionAdopter(workers, admission, () -> this.inForce, () -> this.snapshot)::adopt);
         sessions = new NodeSessions(node.name(), count);
+        problems = new ProblemWatch(health);
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
@@ -189,6 +192,7 @@ public final class Node {
             node.tls.shareTickets(node.decisions.store().shared().reports());
         }
         node.features.all().forEach(FeaturePart::onStarted);
+        node.problems.start();
         node.stage = Stage.SERVING;
         LifecycleLog.resources(
                 config.node().name(),
@@ -234,6 +238,7 @@ public final class Node {
         } catch (ConfigChangeException e) {
             throw new NodeReloadException(e);
         }
+        problems.onReload();
         LifecycleLog.reloaded(before, next, NanoClock.now() - beganNanos);
         NodeCluster.reload(cluster, next, snapshot.tls().cluster());
     }
@@ -320,6 +325,7 @@ public final class Node {
                         new InForce.BoundListener(each, listeners.byName().get(each.name()), addresses(each.name())))
                 .toList();
         inForce = new InForce(config, bound, List.copyOf(snapshot.pools().all()));
+        problems.configure(inForce, snapshot.told().tallies(), logs.active());
     }
 
     private void retire(List<Endpoint> endpoints) {
@@ -390,6 +396,11 @@ public final class Node {
         return new NodeFigures(snapshot, begunNanos, nowNanos);
     }
 
+    /** Unserved clients and failing logs. Threading: any thread. */
+    public ProblemWatch problems() {
+        return problems;
+    }
+
     /** The host names of endpoints. Threading: any thread but a worker. */
     public HostNames hostNames() {
         return hostNames;
@@ -427,6 +438,7 @@ public final class Node {
     /** Refuses further reloads, because a successor process serves. */
     public synchronized void markHandedOver() {
         handedOver = true;
+        problems.stop();
     }
 
     Inheritance inheritance() {
@@ -549,6 +561,7 @@ public final class Node {
             return 0;
         }
         stopped = true;
+        problems.stop();
         announceStop();
         listeners.shutDown();
         LOG.info("stopping: {} connections are under way, up to {} s for them", admission.open(), grace.toSeconds());

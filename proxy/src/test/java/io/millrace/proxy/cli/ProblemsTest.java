@@ -80,6 +80,25 @@ class ProblemsTest {
     }
 
     @Test
+    void aPoolWithUnservedClientsIsNotFine() throws CommandFailure {
+        StatusReport status = status("""
+                'pools': [{'name': 'old'}, {'name': 'new', 'recent':
+                    {'served': 5, 'abandoned': 1, 'shed': 4, 'problem': 'overloaded', 'severity': 'critical'}}]
+                """);
+        List<Line> table = Tables.pools(status.pools());
+        assertThat(table.get(1).text()).matches("new .* overloaded: 10 % abandoned, 40 % shed");
+        assertThat(table.get(2).text()).matches("old .* fine");
+    }
+
+    @Test
+    void aDeadPoolAndItsUnservedClientsAreOneProblem() throws CommandFailure {
+        StatusReport status = status("'pools': [{'name': 'p', 'mode': 'none', 'failedPercent': 100, 'recent': {}}]");
+        ProblemReport unserved = new ProblemReport("failures p", Severity.CRITICAL, "pool p: why; key", "p", null);
+        assertThat(lines(status.withProblems(List.of(), List.of(unserved))))
+                .containsExactly("pool p: nobody can serve; 0 of 0 endpoints are available; why; key");
+    }
+
+    @Test
     void manyEndpointsOfOnePoolAreSummedUp() throws CommandFailure {
         String endpoints = repeated(9, i -> endpoint("e" + i, "a", i < 2 ? "degraded" : i < 6 ? "down" : "up", 0));
         assertThat(lines(status("'pools': [{'name': 'p', 'zones': [{'name': 'a', 'endpoints': " + endpoints + "}]}]")))

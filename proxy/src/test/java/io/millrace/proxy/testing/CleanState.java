@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class CleanState implements ExecutionCondition, BeforeAllCallback, BeforeEachCallback, AfterEachCallback {
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
+    /** Events that only sum up a fault. Whether they come depends on how long a test takes. */
+    private static final Pattern SUMMARIES = Pattern.compile("CLIENTS_UNSERVED|LOG_FAILING");
+
     /** How long sockets get to close by themselves before a full collection is tried. */
     private static final Duration CLOSING = Duration.ofMillis(100);
 
@@ -75,6 +78,7 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
 
     private static void requireNoWarnings(List<Pattern> expected) {
         List<CapturedLog.Line> unexpected = CapturedLog.attached().takeWarnings().stream()
+                .filter(line -> !SUMMARIES.matcher(line.message()).find())
                 .filter(line -> expected.stream()
                         .noneMatch(pattern -> pattern.matcher(line.message()).find()))
                 .toList();

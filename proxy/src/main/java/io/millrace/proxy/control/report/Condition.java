@@ -16,6 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record Condition(@Nullable Severity severity, String words) {
 
+    /** This condition together with the problem that the clients have, if any. */
+    public Condition with(@Nullable OutcomeReport recent) {
+        if (recent == null || recent.problem() == null) {
+            return this;
+        }
+        String shares = recent.shares();
+        String problem = recent.problem() + (shares.isEmpty() ? "" : ": " + shares);
+        return new Condition(
+                severity == Severity.CRITICAL ? severity : recent.severity(),
+                severity == null ? problem : words + "; " + problem);
+    }
+
     public static Condition ofEndpoint(EndpointReport endpoint) {
         Health health = endpoint.health();
         if (endpoint.state() != AdminState.READY) {

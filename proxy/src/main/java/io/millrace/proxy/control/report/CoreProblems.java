@@ -100,7 +100,8 @@ final class CoreProblems {
 
     private void ofListener(ListenerReport listener) {
         if (listener.paused()) {
-            add(Severity.WARNING, "listener " + listener.name() + ": new clients wait at the connection limit");
+            String text = "listener " + listener.name() + ": new clients wait at the connection limit";
+            found.add(ProblemReport.of("listener:" + listener.name() + " limit", Severity.WARNING, text));
         }
         if (listener.http3Problem() != null) {
             add(
@@ -144,7 +145,8 @@ final class CoreProblems {
             found.add(inPool(pool, "service", severity, condition.words() + count));
         }
         Double failed = pool.failedPercent();
-        if (failed != null && failed >= MANY_FAILED_PERCENT) {
+        // A node that reports outcomes lists this problem itself, with its cause.
+        if (pool.recent() == null && failed != null && failed >= MANY_FAILED_PERCENT) {
             found.add(inPool(pool, "failures", Severity.CRITICAL, Percent.coarse(failed) + " of the requests fail"));
         }
     }

@@ -72,7 +72,10 @@ public record EndpointReport(
         long connectFailures,
 
         @JsonPropertyDescription("Missing if the endpoint has no health check")
-        ProbeReport probe) {
+        ProbeReport probe,
+
+        @JsonPropertyDescription("What clients got in the last 10 s; missing without traffic")
+        OutcomeReport recent) {
 
     public long failures() {
         return gatewayFailures + appFailures;

@@ -34,7 +34,10 @@ public record ListenerReport(
         LatencyReport latency,
 
         @JsonPropertyDescription("Why the QUIC library cannot be loaded; missing if it can, or if http3 is off")
-        String http3Problem) {
+        String http3Problem,
+
+        @JsonPropertyDescription("What clients got in the last 10 s; missing in older releases")
+        OutcomeReport recent) {
 
     /** Where traffic goes. */
     public record RouteReport(

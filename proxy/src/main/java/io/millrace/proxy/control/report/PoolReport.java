@@ -37,7 +37,10 @@ public record PoolReport(
         @JsonPropertyDescription(
                 "Share of the traffic that failed in the last seconds, in percent. It is measured between reports,"
                         + " so it is missing without traffic since another report of the last minute")
-        Double failedPercent) {
+        Double failedPercent,
+
+        @JsonPropertyDescription("What clients got in the last 10 s; missing in older releases")
+        OutcomeReport recent) {
 
     /** Those of all zones. */
     public List<EndpointReport> endpoints() {

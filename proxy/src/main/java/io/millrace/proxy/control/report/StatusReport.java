@@ -49,8 +49,8 @@ public record StatusReport(
         @JsonPropertyDescription("What an operator has to know now; missing in older releases")
         ProblemList problems) {
 
-    /** This report with the problems that follow from its other members. */
-    public StatusReport withProblems(List<ProblemReport> ofFeatures) {
+    /** This report with the problems that follow from its other members, and those that the node has watched arise. */
+    public StatusReport withProblems(List<ProblemReport> ofFeatures, List<ProblemReport> watched) {
         return new StatusReport(
                 at,
                 uptimeMillis,
@@ -67,6 +67,6 @@ public record StatusReport(
                 cluster,
                 lastReload,
                 reload,
-                ProblemList.of(this, ofFeatures));
+                ProblemList.of(this, ofFeatures, watched));
     }
 }

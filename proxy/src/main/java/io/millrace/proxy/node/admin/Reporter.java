@@ -92,7 +92,7 @@ public final class Reporter {
         Map<String, Object> members = new LinkedHashMap<>();
         List<ProblemReport> problems = new ArrayList<>();
         StatusMember.all().forEach(member -> add(member, members, problems));
-        return new Status(core().withProblems(problems), members);
+        return new Status(core().withProblems(problems, node.problems().problems()), members);
     }
 
     private <T> void add(StatusMember<T> member, Map<String, Object> members, List<ProblemReport> problems) {
@@ -187,7 +187,7 @@ public final class Reporter {
         return reasons;
     }
 
-    private static ListenerReport listener(BoundListener bound, NodeFigures figures) {
+    private ListenerReport listener(BoundListener bound, NodeFigures figures) {
         Listener listener = bound.listener();
         boolean datagrams = listener.protocol() == Protocol.UDP;
         return new ListenerReport(
@@ -206,7 +206,8 @@ public final class Reporter {
                         .mapToLong(LongAdder::sum)
                         .sum(),
                 LatencyReport.ofOrNull(figures.listener(listener.name())),
-                bound.config().http3() ? QuicRouter.unavailability() : null);
+                bound.config().http3() ? QuicRouter.unavailability() : null,
+                node.problems().recent(listener.outcomes()));
     }
 
     private static List<RouteReport> routes(ListenerConfig listener) {
@@ -260,7 +261,8 @@ public final class Reporter {
                         pool.name(),
                         unavailable + sum(zones, EndpointReport::exchanges),
                         unavailable + sum(zones, EndpointReport::failures),
-                        NanoClock.now()));
+                        NanoClock.now()),
+                node.problems().recent(pool.counters().outcomes()));
     }
 
     private static long sum(List<ZoneReport> zones, ToLongFunction<EndpointReport> counter) {
@@ -283,7 +285,7 @@ public final class Reporter {
                 .toList();
     }
 
-    private static ZoneReport zone(ZoneConfig zone, Pool pool, Map<String, MemberStatus> members, NodeFigures figures) {
+    private ZoneReport zone(ZoneConfig zone, Pool pool, Map<String, MemberStatus> members, NodeFigures figures) {
         List<EndpointReport> endpoints = new ArrayList<>();
         for (int i = 0; i < pool.endpoints().size(); i++) {
             Endpoint endpoint = pool.endpoints().get(i);
@@ -302,7 +304,7 @@ public final class Reporter {
         return new ZoneReport(zone.name(), zone.role(), zone.tier(), available, endpoints);
     }
 
-    private static EndpointReport endpoint(
+    private EndpointReport endpoint(
             Endpoint endpoint, MemberPlan configured, MemberStatus member, LatencyReport latencyOrNull) {
         MemberPlan plan = member.plan();
         return new EndpointReport(
@@ -330,7 +332,8 @@ public final class Reporter {
                 latencyOrNull,
                 endpoint.connects().sum(),
                 endpoint.connectFailures().sum(),
-                probeOrNull(member.check()));
+                probeOrNull(member.check()),
+                node.problems().recentIfAny(endpoint.tally().outcomes()));
     }
 
     private static ProbeReport probeOrNull(CheckStatus check) {

@@ -47,6 +47,14 @@ public final class OutcomeCounts {
         return sum;
     }
 
+    public long total() {
+        long sum = 0;
+        for (Counter counter : counters()) {
+            sum += counter.count().sum();
+        }
+        return sum;
+    }
+
     public OutcomeSnapshot snapshot() {
         Map<Cause, Long> counts = new HashMap<>();
         for (Counter counter : counters()) {

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.accesslog;
 import io.millrace.proxy.net.loop.LogBudget;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Rounds;
+import io.millrace.proxy.traffic.log.LogFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ public final class LineSink {
     private final LongAdder lines = new LongAdder();
     private final LongAdder dropped = new LongAdder();
     private final LogBudget troubleLog = new LogBudget();
+    private final LogFaults faults = new LogFaults();
     private final Rounds writing;
 
     /** One for each worker, and after {@link #addSharedRing} one more for all other threads. */
@@ -87,7 +89,7 @@ public final class LineSink {
     public synchronized void writeShared(byte[] line) {
         LineRing ring = rings[pens.length];
         if (!ring.tryOffer(line, line.length)) {
-            dropped.increment();
+            onOverflow();
         } else if (ring.completesBatch()) {
             wake();
         }
@@ -101,6 +103,15 @@ public final class LineSink {
     /** Lines that were not. */
     public LongAdder dropped() {
         return dropped;
+    }
+
+    public LogFaults faults() {
+        return faults;
+    }
+
+    void onOverflow() {
+        dropped.increment();
+        faults.onOverflow();
     }
 
     void wake() {
@@ -208,6 +219,7 @@ public final class LineSink {
     }
 
     private void tell(IOException trouble, String consequence) {
+        faults.onError(ErrorText.of(trouble), NanoClock.now());
         String news = ErrorText.of(trouble) + ": " + consequence;
         if (!writing.ending() && !news.equals(told) && troubleLog.tryTake(NanoClock.now())) {
             told = news;

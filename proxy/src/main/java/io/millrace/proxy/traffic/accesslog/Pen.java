@@ -35,7 +35,7 @@ final class Pen {
         writer.about(log.listener(), nowMillis);
         log.format().write(record, writer);
         if (!ring.tryOffer(writer.line().bytes(), writer.line().length())) {
-            sink.dropped().increment();
+            sink.onOverflow();
         } else if (ring.completesBatch()) {
             sink.wake();
         }

@@ -199,6 +199,7 @@ final class Acceptor implements AcceptListener, Door {
 
     @Override
     public void onAcceptFailed(Throwable cause) {
+        listener().failedAccepts().increment();
         if (!pausedBefore) {
             pausedBefore = true;
             LOG.warn("listener {}: accepting pauses: {}", listener().name(), cause.getMessage());

@@ -64,6 +64,7 @@ public final class Listener implements ConnectionOwner {
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder pauses = new LongAdder();
+    private final LongAdder failedAccepts = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final Map<EntranceFailure, LongAdder> entranceFailures = adders(EntranceFailure.class);
     private final Map<ConnectionFailure, LongAdder> connectionFailures = adders(ConnectionFailure.class);
@@ -161,6 +162,11 @@ public final class Listener implements ConnectionOwner {
     /** Times that a worker stopped accepting because a limit was reached. */
     public LongAdder pauses() {
         return pauses;
+    }
+
+    /** Accepts that have failed since the last reset, usually for lack of a file descriptor. */
+    public LongAdder failedAccepts() {
+        return failedAccepts;
     }
 
     /** Whether clients wait because a limit is reached. */

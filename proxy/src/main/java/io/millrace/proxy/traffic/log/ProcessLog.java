@@ -34,6 +34,8 @@ public final class ProcessLog {
     /** The active level and its source. */
     public record ActiveLevel(LogConfig.Level level, Source source) {}
 
+    public static final LogFaults FAULTS = new LogFaults();
+
     private static LogConfig configured = LogConfig.DEFAULT;
     private static LogConfig.@Nullable Level levelFlag;
     private static LogConfig.@Nullable Format formatFlag;

@@ -115,11 +115,23 @@ function failedOf(flows) {
   return flows.some((flow) => flow.rate === null) ? null : rate && sum(flows, (flow) => flow.failed * flow.rate) / rate;
 }
 
+/** The share of the last 10 s that failed, was abandoned or was shed. */
+function unservedOf({served = 0, failed = 0, abandoned = 0, covered = 0, shed = 0, refused = 0}) {
+  const unserved = failed + abandoned + shed;
+  return unserved && unserved / (unserved + served + covered + refused);
+}
+
+/** The same over several listeners. Their rates cannot weigh it, because they leave out refused connections. */
+function unservedOfAll(listeners) {
+  const outcomes = Object.keys(listeners[0]?.recent ?? {});
+  return unservedOf(Object.fromEntries(outcomes.map((outcome) => [outcome, sum(listeners, ({recent}) => recent[outcome])])));
+}
+
 function totalsOf(listeners, node) {
   return {
     rate: listeners.some((listener) => listener.rate === null) ? null : sum(listeners, (listener) => listener.rate),
     open: node.connections,
-    failed: failedOf(listeners),
+    failed: unservedOfAll(listeners),
     high: most(listeners, ({high}) => high),
   };
 }
@@ -127,7 +139,7 @@ function totalsOf(listeners, node) {
 function listenerOf(listener, history) {
   const high = listener.latency?.p99Millis;
   const http = listener.protocol.startsWith('http');
-  const noted = history.note(`listener ${listener.name}`, http ? listener.exchanges : listener.accepted, http ? listener.failures : listener.refused, high);
+  const noted = history.note(`listener ${listener.name}`, http ? listener.exchanges : listener.accepted, 0, high);
   return {
     name: listener.name,
     protocol: listener.protocol,
@@ -137,6 +149,8 @@ function listenerOf(listener, history) {
     half: listener.latency?.p50Millis,
     high,
     ...noted,
+    recent: listener.recent,
+    failed: unservedOf(listener.recent),
     highest: highest(noted.trend),
   };
 }
@@ -145,7 +159,7 @@ function poolOf(pool, listeners, orders, history) {
   const zones = pool.zones.map((zone) => zoneOf(zone, pool, history));
   const endpoints = zones.flatMap((zone) => zone.endpoints);
   const high = pool.latency?.p99Millis;
-  const noted = history.note(`pool ${pool.name}`, sum(endpoints, ({done}) => done) + pool.unavailable, sum(endpoints, ({lost}) => lost) + pool.unavailable, high);
+  const noted = history.note(`pool ${pool.name}`, sum(endpoints, ({done}) => done) + pool.unavailable, 0, high);
   zones.forEach((zone) => steer(zone, zones, orders));
   return {
     name: pool.name,
@@ -154,11 +168,12 @@ function poolOf(pool, listeners, orders, history) {
       about: 'Its primary zones take their traffic again now, without the rest of their time of waiting.'},
     zones,
     total: endpoints.length,
-    state: pool.mode === 'none' || pool.mode === 'panic' ? 'bad' : worst(zones.map((zone) => zone.state)),
+    state: pool.mode === 'none' || pool.mode === 'panic' ? 'bad' : worst([{critical: 'bad', warning: 'warn'}[pool.recent.severity], ...zones.map((zone) => zone.state)]),
     open: sum(endpoints, ({open}) => open),
     half: pool.latency?.p50Millis,
     high,
     ...noted,
+    failed: unservedOf(pool.recent),
     highest: highest(noted.trend, ...endpoints.map(({trend}) => trend)),
   };
 }
@@ -187,15 +202,18 @@ function zoneOf(zone, pool, history) {
 function endpointOf(endpoint, zone, pool, history) {
   const lost = endpoint.gatewayFailures + endpoint.appFailures;
   const high = endpoint.latency?.p99Millis;
+  const noted = history.note(`endpoint ${pool.name} ${zone.name} ${endpoint.name}`, endpoint.exchanges, lost, high);
   return {
     name: endpoint.name,
     serving: endpoint.availability === 'available',
     share: endpoint.share / 100,
     open: endpoint.inFlight,
     done: endpoint.exchanges,
-    lost, high,
+    high,
     half: endpoint.latency?.p50Millis,
-    ...history.note(`endpoint ${pool.name} ${zone.name} ${endpoint.name}`, endpoint.exchanges, lost, high),
+    ...noted,
+    // An attempt that succeeded elsewhere is no client's outcome, but it is this endpoint's failure.
+    failed: endpoint.recent ? Math.max(noted.failed, unservedOf(endpoint.recent)) : noted.failed,
     ...standing(endpoint),
   };
 }
@@ -214,6 +232,9 @@ function standing(endpoint) {
   }
   if (endpoint.ejection !== 'none') {
     return {state: 'bad', reason: endpoint.ejectedBecause, words: `left out: ${endpoint.ejectedBecause}`};
+  }
+  if (endpoint.health === 'up' && endpoint.recent?.problem) {
+    return {state: 'bad', reason: endpoint.recent.problem, words: `up, but ${endpoint.recent.problem}`};
   }
   switch (endpoint.health) {
     case 'down': return {state: 'bad', reason: probed, words: `down for ${lasting(seconds)}: ${probed}`};

@@ -1,0 +1,109 @@
+package io.millrace.proxy.node.problems;
+
+import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.control.report.OutcomeReport;
+import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Rounds;
+import io.millrace.proxy.node.metrics.RouteTallies;
+import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
+import io.millrace.proxy.traffic.accesslog.LineSink;
+import io.millrace.proxy.traffic.log.LogFaults;
+import io.millrace.proxy.traffic.log.ProcessLog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Looks for unserved clients and failing logs once a second, and records their events. Threading: any thread. */
+@NullMarked
+public final class ProblemWatch {
+
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final OutcomeReport NO_TRAFFIC = new OutcomeReport(0, 0, 0, 0, 0, 0, null, null);
+
+    private final UnservedClients clients = new UnservedClients();
+    private final ProblemAlarms clientAlarms;
+    private final ProblemAlarms logAlarms;
+    private final Rounds rounds = new Rounds("millrace-problems", SECOND_NANOS, SECOND_NANOS, this::sample);
+    private Collection<LineSink> logs = List.of();
+    private volatile List<ProblemReport> problems = List.of();
+
+    public ProblemWatch(NodeHealth health) {
+        clientAlarms = new ProblemAlarms(Kind.CLIENTS_UNSERVED, Kind.CLIENTS_SERVED, health::record);
+        logAlarms = new ProblemAlarms(Kind.LOG_FAILING, Kind.LOG_RESTORED, health::record);
+        health.alsoTrackProblems(clientAlarms::isOpen);
+        health.alsoTrackProblems(logAlarms::isOpen);
+    }
+
+    public void start() {
+        rounds.start();
+    }
+
+    public synchronized void configure(InForce active, RouteTallies tallies, Collection<LineSink> sinks) {
+        clients.configure(active, tallies);
+        logs = sinks;
+    }
+
+    public synchronized void onReload() {
+        clients.onReload();
+    }
+
+    public List<ProblemReport> problems() {
+        return problems;
+    }
+
+    public OutcomeReport recent(OutcomeCounts counts) {
+        Place place = clients.place(counts);
+        return place == null ? NO_TRAFFIC : place.report();
+    }
+
+    /** Null in place of zeros, which would only enlarge the status of thousands of endpoints. */
+    public @Nullable OutcomeReport recentIfAny(OutcomeCounts counts) {
+        OutcomeReport report = recent(counts);
+        return report.equals(NO_TRAFFIC) ? null : report;
+    }
+
+    /** Also for a process that drains: it gets no clients, and would take that for the end of their problems. */
+    public void stop() {
+        rounds.end(SECOND_NANOS);
+    }
+
+    private synchronized boolean sample() {
+        if (rounds.ending()) {
+            return false;
+        }
+        long nowNanos = NanoClock.now();
+        List<Finding> unserved = clients.sample(nowNanos);
+        List<Finding> failing = new ArrayList<>();
+        check("node log", ProcessLog.FAULTS, "raise log.level", nowNanos, failing);
+        logs.forEach(log -> check("log " + log.name(), log.faults(), "raise the log's queue", nowNanos, failing));
+        problems = Stream.concat(unserved.stream(), failing.stream())
+                .map(Finding::report)
+                .toList();
+        clientAlarms.follow(unserved, nowNanos);
+        logAlarms.follow(failing, nowNanos);
+        return true;
+    }
+
+    private static void check(String log, LogFaults faults, String relief, long nowNanos, List<Finding> found) {
+        String error = faults.recentError(nowNanos);
+        if (faults.pollOverflow(nowNanos) || error != null) {
+            found.add(Finding.of(
+                    new Subject("node:logs", log),
+                    Severity.WARNING,
+                    log
+                            + (error == null
+                                    ? ": lines are dropped, because the destination is too slow"
+                                    : ": cannot be written: " + error),
+                    error == null ? "check it, or " + relief : "repair the destination, or lines will be lost"));
+        }
+    }
+}
