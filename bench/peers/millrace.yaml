@@ -47,6 +47,7 @@ listeners:
 @IF_POLICIES@        rate-limit: { by: source, rate: 1000000/s, burst: 1000000 }
 pools:
   - name: backend
+    @POOL@
     health-check: { type: tcp }
     idle-connections: { max: 512 }
     zones:

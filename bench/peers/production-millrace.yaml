@@ -25,6 +25,7 @@ listeners:
 @IF_HTTP3@    pool: backend
 pools:
   - name: backend
+    @POOL@
     health-check: { type: http, path: /healthz }
     zones:
       - name: here

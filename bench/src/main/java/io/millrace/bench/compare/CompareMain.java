@@ -38,7 +38,7 @@ public final class CompareMain implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "What to measure or report; --list shows all. Sets: production, production-latency, content,"
-                    + " minimal.")
+                    + " minimal, goodput.")
     private List<String> studies = Studies.names();
 
     @Option(

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * The order in which everything is measured: studies of running proxies first, all proxies up, round by round, study by study, contender by
- * contender; then those that start a proxy each.
+ * contender; then those that start a proxy each; then goodput, in one round.
  */
 final class Comparison {
     private final Lab lab;
@@ -51,6 +51,11 @@ final class Comparison {
             for (int round = 1; round <= lab.settings().rounds(); round++) {
                 measureFresh(onFresh, round);
             }
+        }
+        for (GoodputStudy study : of(GoodputStudy.class)) {
+            double loadAverage = Machine.loadAverage();
+            study.measure(lab, contenders)
+                    .forEach((contender, measured) -> record(study, contender, 1, measured, loadAverage));
         }
     }
 
@@ -132,7 +137,7 @@ final class Comparison {
                 study.name(),
                 contender.name(),
                 contender.side(),
-                versions.get(contender),
+                versions.computeIfAbsent(contender, Contender::version),
                 jvm == null ? "" : jvm.version(),
                 jvm == null ? List.of() : jvm.flags(),
                 lab.settings(),

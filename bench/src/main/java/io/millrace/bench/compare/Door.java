@@ -30,7 +30,9 @@ enum Door {
     HTTP_CHECKS,
     SITES,
     API,
-    SCRAPE;
+    SCRAPE,
+    GOODPUT,
+    GOODPUT_TUNED;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
@@ -42,7 +44,9 @@ enum Door {
         HTTP_CHECKS("checks-"),
         SITES("sites-"),
         API("api-"),
-        SCRAPE("scrape-");
+        SCRAPE("scrape-"),
+        GOODPUT("goodput-"),
+        GOODPUT_TUNED("goodput-");
 
         private final String templatePrefix;
 
@@ -67,6 +71,8 @@ enum Door {
             case SITES -> Group.SITES;
             case API -> Group.API;
             case SCRAPE -> Group.SCRAPE;
+            case GOODPUT -> Group.GOODPUT;
+            case GOODPUT_TUNED -> Group.GOODPUT_TUNED;
         };
     }
 

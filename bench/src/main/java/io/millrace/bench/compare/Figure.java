@@ -31,6 +31,8 @@ enum Figure {
     CONNECTIONS_PER_SECOND("connectionsPerSecond", "new connections/s", false, 0),
     CORE_PERCENT("corePercent", "% of a core", false, 1),
     SHARE_OF_PLAIN("shareOfPlain", "guarded / plain", true, 2),
+    GOODPUT("goodputPercent", "goodput, % of capacity", true, 0),
+    REJECTED_PER_SECOND("rejectedPerSecond", "rejected/s", false, 0),
     FASTEST_MILLIS("fastestMillis", "fastest ms", false, 0),
     SLOWEST_MILLIS("slowestMillis", "slowest ms", false, 0),
     LONG_PAUSES("pausesOver5Millis", "pauses over 5 ms", false, 0),

@@ -171,6 +171,8 @@ final class Lab implements AutoCloseable {
         values.put("IF_HTTP3", Template.onlyIf(group == Door.Group.HTTP3));
         values.put("IF_TCP_CHECKS", Template.onlyIf(group == Door.Group.TCP_CHECKS));
         values.put("IF_HTTP_CHECKS", Template.onlyIf(group == Door.Group.HTTP_CHECKS));
+        values.put("IF_DEFAULTS", Template.onlyIf(group == Door.Group.GOODPUT));
+        values.put("IF_TUNED", Template.onlyIf(group == Door.Group.GOODPUT_TUNED));
         return fill(
                 group.template(suffix), contender, backendPort, Fleet.of(group).words(), values);
     }
@@ -218,7 +220,11 @@ final class Lab implements AutoCloseable {
 
     /** Starts a contender before the backend of {@code group} and waits until it listens. HTTP/3 has a TCP port as well. */
     Server start(Contender contender, Door.Group group) {
-        return awaitReady(contender, contender.start(this, group, backendPort(group), ""));
+        return start(contender, group, backendPort(group));
+    }
+
+    Server start(Contender contender, Door.Group group, int backendPort) {
+        return awaitReady(contender, contender.start(this, group, backendPort, ""));
     }
 
     private int backendPort(Door.Group group) {
@@ -226,6 +232,7 @@ final class Lab implements AutoCloseable {
             case MINIMAL, CONTENT, API -> backendPort();
             case PRODUCTION, HTTP3 -> productionPort();
             case TCP_CHECKS, HTTP_CHECKS, SITES, SCRAPE -> firstPort + FLEET_OFFSET;
+            case GOODPUT, GOODPUT_TUNED -> throw new IllegalArgumentException(group + " has no shared backend");
         };
     }
 

@@ -20,31 +20,37 @@ import java.util.Set;
  * @param flags options for {@code MILLRACE_JVM_OPTS}, empty for none
  * @param transport as in its configuration
  * @param node further keys of {@code node} as in a YAML flow mapping, empty for none
+ * @param pool a further key of the pool as a line of YAML, empty for none
  */
-record Millrace(String name, Path tree, String java, String flags, String transport, String node) implements Contender {
+record Millrace(String name, Path tree, String java, String flags, String transport, String node, String pool)
+        implements Contender {
 
     private static final int PREPARE_SECONDS = 300;
 
     /** That of a source tree, as it runs when nothing is said; the transport is named all the same, so that it is on record. */
     static Millrace of(String name, Path tree) {
         return new Millrace(
-                name, tree, "", "", Transport.choose().transport().name().toLowerCase(Locale.ROOT), "");
+                name, tree, "", "", Transport.choose().transport().name().toLowerCase(Locale.ROOT), "", "");
     }
 
     Millrace with(String jvmFlags) {
-        return new Millrace(name, tree, java, jvmFlags, transport, node);
+        return new Millrace(name, tree, java, jvmFlags, transport, node, pool);
     }
 
     Millrace onJava(String javaOrJdk) {
-        return new Millrace(name, tree, javaOrJdk, flags, transport, node);
+        return new Millrace(name, tree, javaOrJdk, flags, transport, node, pool);
     }
 
     Millrace onTransport(String other) {
-        return new Millrace(name, tree, java, flags, other, node);
+        return new Millrace(name, tree, java, flags, other, node, pool);
     }
 
     Millrace withNode(String keys) {
-        return new Millrace(name, tree, java, flags, transport, keys);
+        return new Millrace(name, tree, java, flags, transport, keys, pool);
+    }
+
+    Millrace withPool(String newName, String key) {
+        return new Millrace(newName, tree, java, flags, transport, node, key);
     }
 
     @Override
@@ -78,6 +84,9 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (Files.exists(tree.resolve("proxy/src/main/java/io/millrace/proxy/feature/policy/auth/JwtAuth.java"))) {
             doors.add(Door.API);
         }
+        if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/backend/overload"))) {
+            doors.addAll(Set.of(Door.GOODPUT, Door.GOODPUT_TUNED));
+        }
         return doors;
     }
 
@@ -91,7 +100,8 @@ record Millrace(String name, Path tree, String java, String flags, String transp
     public String version() {
         String commit = Commands.firstLine(tree, "unknown", "git", "rev-parse", "--short", "HEAD");
         String changed = Commands.firstLine(tree, "", "git", "status", "--porcelain", "--untracked-files=no");
-        return "Millrace " + commit + (changed.isEmpty() ? "" : " with changes") + " (" + transportAndNode() + ")";
+        return "Millrace " + commit + (changed.isEmpty() ? "" : " with changes") + " (" + transportAndNode()
+                + (pool.isEmpty() ? "" : ", " + pool) + ")";
     }
 
     private String transportAndNode() {
@@ -116,8 +126,13 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (!java.isEmpty()) {
             environment.put("MILLRACE_JAVA", java);
         }
-        Map<String, String> own =
-                Map.of("NODE", "transport: " + transportAndNode(), "IF_POLICIES", Template.onlyIf(hasPolicies()));
+        Map<String, String> own = Map.of(
+                "NODE",
+                "transport: " + transportAndNode(),
+                "POOL",
+                pool,
+                "IF_POLICIES",
+                Template.onlyIf(hasPolicies()));
         Path file = lab.fill(group, "millrace.yaml", name, backendPort, own);
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
         return lab.launchProxy(name, command, environment, Door.select(doors(), group));

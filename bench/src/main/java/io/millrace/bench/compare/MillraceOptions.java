@@ -40,6 +40,13 @@ final class MillraceOptions {
                     "Millrace of this tree with further keys of node, such as 'batch-events: true'; may be repeated.")
     private Map<String, String> nodes = new LinkedHashMap<>();
 
+    @Option(
+            names = "--pool",
+            paramLabel = "NAME=KEY",
+            description = "Millrace of this tree with a further pool key in the production and minimal studies, such as"
+                    + " 'overload: on'; may be repeated.")
+    private Map<String, String> pools = new LinkedHashMap<>();
+
     /** Millrace of a tree, first, and the variants that were asked for. */
     List<Contender> contenders(Path tree) {
         List<Contender> ours = new ArrayList<>(List.of(Millrace.of("millrace", tree)));
@@ -49,6 +56,7 @@ final class MillraceOptions {
         jdks.forEach((name, jdk) -> ours.add(Millrace.of(name, tree).onJava(jdk)));
         transports.forEach((name, transport) -> ours.add(Millrace.of(name, tree).onTransport(transport)));
         nodes.forEach((name, keys) -> ours.add(Millrace.of(name, tree).withNode(keys)));
+        pools.forEach((name, key) -> ours.add(Millrace.of(name, tree).withPool(name, key)));
         return ours;
     }
 }

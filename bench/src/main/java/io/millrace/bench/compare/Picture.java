@@ -18,18 +18,18 @@ import java.util.stream.Collectors;
  * <p>Why: written by hand, as a charting library wants fonts and a windowing system's classes for a few rectangles.
  */
 final class Picture {
-    private static final int COLUMNS = 3;
-    private static final int MARGIN = 16;
-    private static final int PANEL_WIDTH = 300;
+    static final int COLUMNS = 3;
+    static final int MARGIN = 16;
+    static final int PANEL_WIDTH = 300;
     private static final int WIDTH = COLUMNS * PANEL_WIDTH + MARGIN;
     private static final int LABEL_WIDTH = 92;
     private static final int LONGEST_BAR = 132;
     private static final int BAR_HEIGHT = 12;
     private static final int LINE = 16;
 
-    private static final String INK = "#222222";
-    private static final String FAINT = "#666666";
-    private static final String OURS = "#0b6e99";
+    static final String INK = "#222222";
+    static final String FAINT = "#666666";
+    static final String OURS = "#0b6e99";
     private static final String BEST_PEER = "#6b757d";
     private static final String OTHER_PEER = "#c3c9ce";
 
@@ -40,11 +40,12 @@ final class Picture {
     private final Summary summary;
     private final List<String> parts = new ArrayList<>();
 
-    /** Studies that no peer took part in are left out, since there is nothing to compare with. */
+    /** Bars are left out for studies that no peer took part in, since there is nothing to compare with. */
     Picture(List<Study> studies, Summary summary) {
         this.summary = summary;
         this.studies = studies.stream()
-                .filter(study -> Double.isFinite(summary.bestPeer(study.name(), figure(study))))
+                .filter(study -> Double.isFinite(summary.bestPeer(study.name(), figure(study)))
+                        || (study instanceof GoodputStudy && summary.has(study.name())))
                 .toList();
     }
 
@@ -55,6 +56,10 @@ final class Picture {
         for (List<Study> section : sections()) {
             Figure figure = figure(section.get(0));
             y += LINE;
+            if (figure == Figure.GOODPUT) {
+                y = new GoodputChart(section, summary, parts).draw(y, this::label) + LINE;
+                continue;
+            }
             String unit = figure == Figure.PER_CPU_SECOND ? "Requests per CPU second of the proxy" : figure.title();
             parts.add(text(
                     MARGIN,
@@ -139,6 +144,7 @@ final class Picture {
     private String label(String contender) {
         String release = release(contender);
         long same = summary.contenders().stream()
+                .filter(each -> !each.endsWith(GoodputStudy.TUNED))
                 .map(this::release)
                 .filter(release::equals)
                 .count();
@@ -153,7 +159,7 @@ final class Picture {
                 : contender;
     }
 
-    private static String rect(int x, int y, int width, int height, String fill) {
+    static String rect(int x, int y, int width, int height, String fill) {
         return String.format(
                 Locale.ROOT,
                 "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>",
@@ -164,7 +170,7 @@ final class Picture {
                 fill);
     }
 
-    private static String text(int x, int y, String text, String fill, String weight) {
+    static String text(int x, int y, String text, String fill, String weight) {
         return String.format(
                 Locale.ROOT,
                 "<text x=\"%d\" y=\"%d\" fill=\"%s\" font-weight=\"%s\">%s</text>",

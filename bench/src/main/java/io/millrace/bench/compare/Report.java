@@ -22,6 +22,9 @@ final class Report {
     /** The setting, the compared figures of every study with their ratios, then all figures of each study. */
     String text() {
         StringBuilder text = new StringBuilder(setting()).append('\n').append(overview());
+        if (studies.stream().anyMatch(GoodputStudy.class::isInstance)) {
+            text.append("Goodput has one round, no warm-up and no access log. Each request has its own connection.\n");
+        }
         studies.forEach(study -> text.append('\n').append(detail(study)));
         return text.toString();
     }

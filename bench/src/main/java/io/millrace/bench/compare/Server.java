@@ -119,7 +119,7 @@ final class Server implements AutoCloseable {
     }
 
     /** Ends it with its children: the workers of nginx would keep its ports. */
-    private void kill() {
+    void kill() {
         List<ProcessHandle> descendants = process.descendants().toList();
         // The parent first: a master process would replace its killed workers.
         process.destroyForcibly();

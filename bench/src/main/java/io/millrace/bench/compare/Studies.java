@@ -68,7 +68,13 @@ final class Studies {
             new ApiStudy("api", "cached token and cluster rate limit", Door.API),
             new FirstByte("start", "start to first byte"),
             new WarmUpStudy("warm-up", "start to full speed, HTTP/2 over TLS", PRODUCTION_H2),
-            new Pauses("pauses", "pauses at 20,000 req/s"));
+            new Pauses("pauses", "pauses at 20,000 req/s"),
+            new GoodputStudy(50),
+            new GoodputStudy(90),
+            new GoodputStudy(125),
+            new GoodputStudy(200),
+            new GoodputStudy(500),
+            new GoodputStudy(1000));
 
     /** Names that stand for several studies. */
     private static final Map<String, List<String>> SETS = Map.of(
@@ -83,6 +89,8 @@ final class Studies {
                     "production-h3"),
             "production-latency",
             List.of("latency-30", "latency-60", "latency-90"),
+            "goodput",
+            ALL.stream().filter(GoodputStudy.class::isInstance).map(Study::name).toList(),
             "content",
             namesOf(Door.Group.CONTENT),
             "minimal",

@@ -69,6 +69,29 @@ class CompareIT {
     }
 
     @Test
+    void atTwiceTheCapacityOnlyTheTunedProxiesServeTheirClients(@TempDir Path directory) {
+        StringWriter output = new StringWriter();
+        Path results = directory.resolve("runs.jsonl");
+
+        int exit = CompareMain.execute(
+                new PrintWriter(output, true),
+                new PrintWriter(output, true),
+                "--tree=..",
+                "--results=" + results,
+                "--studies=goodput-200",
+                "--contenders=millrace,haproxy,nginx",
+                "--port=19400");
+
+        assertThat(exit).as(output.toString()).isZero();
+        assertThat(new ResultFile(results).read())
+                .as(output.toString())
+                .hasSize(6)
+                .filteredOn(run -> run.value(Figure.GOODPUT) > 70)
+                .extracting(Run::contender)
+                .containsExactly("millrace-tuned", "haproxy-tuned", "nginx-tuned");
+    }
+
+    @Test
     void checksArriveAndEverySiteEndpointAndTokenWorks(@TempDir Path directory) {
         StringWriter output = new StringWriter();
         Path results = directory.resolve("runs.jsonl");
