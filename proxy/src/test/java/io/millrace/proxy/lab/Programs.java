@@ -57,6 +57,10 @@ public final class Programs {
         return find("unbound", "unbound");
     }
 
+    public static String gunicorn() {
+        return find("gunicorn", "gunicorn");
+    }
+
     static String redis() {
         return find("redis-server", "redis-server");
     }

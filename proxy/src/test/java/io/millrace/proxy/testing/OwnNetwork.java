@@ -28,8 +28,14 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
 
     private static final String PASSED = "own-network: passed";
     private static final String FAILED = "own-network: failed";
+    private static final String REPORT = "own-network: report ";
 
     private @Nullable Process child;
+
+    /** Prints a line even if the test passes. Other output appears only with a failure. */
+    public static void report(String line) {
+        System.out.println(REPORT + line);
+    }
 
     @Override
     public void interceptTestMethod(
@@ -47,6 +53,9 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
         for (String line = in.readLine(); !PASSED.equals(line); line = in.readLine()) {
             if (line == null || line.equals(FAILED)) {
                 throw new AssertionError(output.toString());
+            }
+            if (line.startsWith(REPORT)) {
+                System.out.println(line.substring(REPORT.length()));
             }
             output.append(line).append('\n');
         }
