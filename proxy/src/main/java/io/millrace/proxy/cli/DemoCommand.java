@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
         name = "demo",
         description = {
             "Run Millrace with sample servers in two zones, and two regions behind the traffic manager, all in one process.",
+            "It prints commands that stop a zone, slow it down and bring it back.",
             "The configuration is written to FILE, which you can edit and reload. An edited file is not"
                     + " overwritten."
         },
@@ -67,7 +68,7 @@ final class DemoCommand implements Callable<Integer> {
             names = "--control-port",
             paramLabel = PORT,
             defaultValue = "8079",
-            description = "Port of the API that stops and starts the sample zones (default: ${DEFAULT-VALUE}).")
+            description = "Port of the API that stops, starts and slows the sample zones (default: ${DEFAULT-VALUE}).")
     private int controlPort;
 
     @Option(

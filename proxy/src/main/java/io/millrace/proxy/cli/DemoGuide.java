@@ -3,6 +3,7 @@ package io.millrace.proxy.cli;
 import io.millrace.proxy.cli.demo.DemoDrill;
 import io.millrace.proxy.cli.demo.DemoPorts;
 import io.millrace.proxy.cli.demo.DemoTraffic;
+import io.millrace.proxy.cli.demo.SampleSite;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.OwnNameServer;
@@ -53,7 +54,7 @@ final class DemoGuide {
             String admin = "http://" + IpLiteral.textWithPort(config.admin().bind());
             out.printf("  %-28s  web console: view status, drain zones and run drills%n", admin);
         }
-        out.printf("  %-28s  API that stops and starts the sample zones%n%n", control());
+        out.printf("  %-28s  API that stops, starts and slows the sample zones%n%n", control());
         if (!reachesSampleServers()) {
             out.printf("No endpoint in %s is a sample server of this run; delete the file to start over.%n%n", file);
         }
@@ -72,6 +73,13 @@ final class DemoGuide {
         out.printf("  curl -X POST %s/zones/zone-a/start%n", control());
         out.printf("The log shows the failover, its cause and its duration. Traffic returns to the zone in steps,%n");
         out.printf("within about ten seconds.%n");
+        out.printf(
+                "%nOr make the zone take %d s for each HTTP request, while its health checks still pass:%n",
+                SampleSite.SLOW_SECONDS);
+        out.printf("  curl -X POST %s/zones/zone-a/slow%n", control());
+        out.printf("  curl -X POST %s/zones/zone-a/restore%n", control());
+        out.printf(
+                "With `overload: on`, traffic moves to zone-b within about ten seconds, and returns after the restore.%n");
     }
 
     private void printRegionSteps(PrintWriter out) {

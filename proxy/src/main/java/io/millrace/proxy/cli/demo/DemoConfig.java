@@ -37,6 +37,7 @@ public final class DemoConfig {
                     pool: echo
                 pools:
                   - name: web
+                    overload: on
                     health-check: { type: http, interval: 1s, timeout: 300ms, fall: 2, fast-interval: 200ms }
                     failover: { hold-down: 2s, ramp-step: 25%%, ramp-interval: 1s, slow-start: 3s }
                     zones:
@@ -81,7 +82,7 @@ public final class DemoConfig {
                         ports.echoServer(1));
     }
 
-    /** Whether {@code text} is what {@link #text} says for some ports, with or without the traffic manager and capacities. */
+    /** Whether {@code text} is what {@link #text} says for some ports, with or without the traffic manager, capacities and {@code overload}. */
     public static boolean isUnedited(String text) {
         int[] ports = PORT.matcher(text)
                 .results()
@@ -94,6 +95,7 @@ public final class DemoConfig {
             }
             DemoPorts written = new DemoPorts(ports[1], ports[2], ports[0], ports[0], ports[3]);
             return Stream.of(text(written), balancer(written))
+                    .flatMap(own -> Stream.of(own, own.replace("    overload: on\n", "")))
                     .anyMatch(own -> text.equals(own)
                             || text.equals(CAPACITY.matcher(own).replaceAll("")));
         } catch (IllegalArgumentException noPorts) {

@@ -1,14 +1,16 @@
 package io.millrace.proxy.cli.demo;
 
-import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,25 +26,30 @@ public final class DemoTraffic implements AutoCloseable {
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
     private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int MAX_IN_FLIGHT = REQUESTS_PER_SECOND * TIMEOUT_MILLIS / 1000;
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Loopback.daemon("client"));
 
-    private long lastSentNanos = NanoClock.now() - INTERVAL_NANOS;
+    /** Requests do not wait for each other, so a slow zone does not lower the rate. One without a thread is skipped. */
+    private final ExecutorService senders = new ThreadPoolExecutor(
+            0,
+            MAX_IN_FLIGHT,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Loopback.daemon("client"),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     /** Starts sending to the HTTP listener on this loopback port. */
     public void start(int port) {
         URI target = URI.create("http://127.0.0.1:" + port + "/sample-traffic");
-        var unused = thread.scheduleAtFixedRate(() -> sendOrStop(target), 0, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+        // A fixed rate would run all missed turns at once after a pause. That burst would be the peak demand for a day.
+        var unused = thread.scheduleWithFixedDelay(
+                () -> senders.execute(() -> sendOrStop(target)), 0, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void sendOrStop(URI target) {
-        // After a pause, the executor runs all missed turns at once. That burst would be the peak demand for a day.
-        long nowNanos = NanoClock.now();
-        if (nowNanos - lastSentNanos < INTERVAL_NANOS / 2) {
-            return;
-        }
-        lastSentNanos = nowNanos;
         if (!send(target)) {
             close();
         }
@@ -71,5 +78,6 @@ public final class DemoTraffic implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        senders.shutdownNow();
     }
 }

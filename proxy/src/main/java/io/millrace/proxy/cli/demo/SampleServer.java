@@ -13,4 +13,7 @@ sealed interface SampleServer permits WebServer, EchoServer {
 
     /** Stops listening and cuts the connections it has, as a machine that loses power would. */
     void stop();
+
+    /** Delays HTTP responses, except to health checks, or ends that. */
+    default void slow(boolean on) {}
 }

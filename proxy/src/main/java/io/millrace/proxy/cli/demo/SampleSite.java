@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Two zones and two regions of sample servers and the control endpoint that stops and starts them.
+ * Two zones and two regions of sample servers and the control endpoint that stops, starts and slows them.
  *
  * <p>Ownership: who opens it closes it.
  */
 public final class SampleSite implements AutoCloseable {
+
+    /** How long a slow zone takes for a request. */
+    public static final int SLOW_SECONDS = 4;
 
     private final DemoPorts ports;
     private final List<SampleZone> zones;

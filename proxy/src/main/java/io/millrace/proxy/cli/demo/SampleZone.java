@@ -6,7 +6,7 @@ import java.net.BindException;
 import java.util.List;
 
 /**
- * A zone of sample servers that is up or down as a whole.
+ * A zone of sample servers that is up, slow or down as a whole.
  *
  * <p>Threading: any thread; one start or stop at a time.
  */
@@ -15,6 +15,7 @@ final class SampleZone {
     private final String name;
     private final List<SampleServer> servers;
     private boolean running;
+    private boolean slow;
 
     SampleZone(String name, List<SampleServer> servers) {
         this.name = name;
@@ -36,8 +37,14 @@ final class SampleZone {
         return name;
     }
 
-    synchronized boolean running() {
-        return running;
+    synchronized String state() {
+        return !running ? "is stopped" : slow ? "is slow" : "runs";
+    }
+
+    /** A stopped zone stays stopped, and starts at normal speed. */
+    synchronized void slow(boolean on) {
+        slow = on && running;
+        servers.forEach(server -> server.slow(slow));
     }
 
     /** Starts all servers, or none. Errors: an exception that names the port that is taken. */
@@ -60,6 +67,7 @@ final class SampleZone {
         if (running) {
             servers.forEach(SampleServer::stop);
             running = false;
+            slow(false);
         }
     }
 }

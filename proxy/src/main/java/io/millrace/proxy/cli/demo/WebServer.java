@@ -7,13 +7,15 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** A sample HTTP server that says who it is and what it was asked. */
 final class WebServer implements SampleServer {
 
     private static final int THREADS = 8;
+    private static final int MAX_DELAYED = 2000;
 
     static {
         // Read once by the JDK's server; without it head and body of an answer are 40 ms apart.
@@ -23,7 +25,8 @@ final class WebServer implements SampleServer {
     private final String name;
     private final InetSocketAddress address;
     private HttpServer server;
-    private ExecutorService threads;
+    private ScheduledThreadPoolExecutor threads;
+    private volatile boolean slow;
 
     WebServer(String name, InetSocketAddress address) {
         this.name = name;
@@ -38,9 +41,9 @@ final class WebServer implements SampleServer {
     @Override
     public void start() throws IOException {
         server = HttpServer.create(address, 0);
-        threads = Executors.newFixedThreadPool(THREADS, Loopback.daemon(name));
+        threads = new ScheduledThreadPoolExecutor(THREADS, Loopback.daemon(name));
         server.setExecutor(threads);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::receive);
         server.start();
     }
 
@@ -48,6 +51,26 @@ final class WebServer implements SampleServer {
     public void stop() {
         server.stop(0);
         threads.shutdownNow();
+    }
+
+    @Override
+    public void slow(boolean on) {
+        slow = on;
+    }
+
+    /** A delayed request holds no thread, so health checks never wait. Beyond the limit, its connection is closed. */
+    private void receive(HttpExchange exchange) throws IOException {
+        if (!slow || "millrace-probe".equals(exchange.getRequestHeaders().getFirst("User-Agent"))) {
+            answer(exchange);
+        } else if (threads.getQueue().size() < MAX_DELAYED) {
+            Callable<Void> respond = () -> {
+                answer(exchange);
+                return null;
+            };
+            var unused = threads.schedule(respond, SampleSite.SLOW_SECONDS, TimeUnit.SECONDS);
+        } else {
+            exchange.close();
+        }
     }
 
     private void answer(HttpExchange exchange) throws IOException {

@@ -7,13 +7,14 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
  * The switch of the zones: {@code GET /zones} tells which run, {@code POST /zones/NAME/stop} and {@code …/start} change that.
- * {@code /regions} does the same for the regions.
+ * {@code …/slow} and {@code …/restore} change their speed. {@code /regions} does the same for the regions.
  *
  * <p>A request that a web page makes is refused, so that no page can switch what runs on this machine.
  */
@@ -48,6 +49,13 @@ final class ZoneControl implements AutoCloseable {
         thread.shutdownNow();
     }
 
+    private enum Action {
+        STOP,
+        START,
+        SLOW,
+        RESTORE
+    }
+
     private record Answer(int status, String text) {}
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -74,23 +82,25 @@ final class ZoneControl implements AutoCloseable {
             return method.equals("GET") ? new Answer(200, states(zones)) : new Answer(405, "expected: GET\n");
         }
         for (SampleZone zone : zones) {
-            String base = root + "/" + zone.name();
-            if (path.equals(base + "/stop") || path.equals(base + "/start")) {
-                return method.equals("POST")
-                        ? turn(zone, path.endsWith("start"), zones)
-                        : new Answer(405, "expected: POST, as in curl -X POST\n");
+            for (Action action : Action.values()) {
+                if (path.equals(root + "/" + zone.name() + "/" + action.name().toLowerCase(Locale.ROOT))) {
+                    return method.equals("POST")
+                            ? turn(zone, action, zones)
+                            : new Answer(405, "expected: POST, as in curl -X POST\n");
+                }
             }
         }
         return new Answer(
-                404, "expected: " + root + " or " + root + "/NAME/stop or " + root + "/NAME/start\n" + states(zones));
+                404, "expected: " + root + " or " + root + "/NAME/stop, /start, /slow or /restore\n" + states(zones));
     }
 
-    private static Answer turn(SampleZone zone, boolean on, List<SampleZone> zones) {
+    private static Answer turn(SampleZone zone, Action action, List<SampleZone> zones) {
         try {
-            if (on) {
-                zone.start();
-            } else {
-                zone.stop();
+            switch (action) {
+                case STOP -> zone.stop();
+                case START -> zone.start();
+                case SLOW -> zone.slow(true);
+                case RESTORE -> zone.slow(false);
             }
             return new Answer(200, states(zones));
         } catch (IOException failed) {
@@ -100,7 +110,7 @@ final class ZoneControl implements AutoCloseable {
 
     private static String states(List<SampleZone> zones) {
         return zones.stream()
-                .map(zone -> zone.name() + (zone.running() ? " runs\n" : " is stopped\n"))
+                .map(zone -> zone.name() + " " + zone.state() + "\n")
                 .collect(Collectors.joining());
     }
 }

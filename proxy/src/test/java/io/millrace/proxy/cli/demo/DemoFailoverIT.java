@@ -7,6 +7,7 @@ import io.millrace.healthcheck.Availability;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Pace;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -90,6 +91,32 @@ class DemoFailoverIT {
             assertThat(servedBy("/"))
                     .as("on an idle connection of the backup zone too")
                     .startsWith("zone-b");
+        }
+    }
+
+    @Test
+    @Tag("overload")
+    void servesFromTheBackupZoneWhileThePrimaryIsSlowAndPassesItsChecks() throws Exception {
+        String checksNoticeADelay = quick(DemoConfig.text(ports)).replace("timeout: 20s", "timeout: 2s");
+        node.reload(((ConfigReader.Valid) ConfigReader.read("demo.yaml", checksNoticeADelay)).config());
+        try (DemoTraffic traffic = new DemoTraffic()) {
+            traffic.start(ports.http());
+            Pace.pause(Duration.ofSeconds(5));
+            turn("slow");
+            Await.until(
+                    LONGER_THAN_A_MOMENT,
+                    () -> "zone-b serves",
+                    () -> servedByUnchecked().startsWith("zone-b"));
+            assertThat(node.health().pools().get(0).members())
+                    .allSatisfy(member ->
+                            assertThat(member.check().lastResult()).asString().contains("passed"));
+
+            turn("restore");
+            Await.until(
+                    LONGER_THAN_A_MOMENT,
+                    () -> "all traffic in zone-a",
+                    () -> node.health().pools().get(0).selection().share(0) == 1);
+            awaitPrimary();
         }
     }
 

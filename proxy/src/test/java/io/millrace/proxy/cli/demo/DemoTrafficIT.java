@@ -8,29 +8,29 @@ import io.millrace.proxy.testing.RecordingBackend;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class DemoTrafficIT {
     private static final String RESPONSE = "HTTP/1.1 200 OK\r\nX-Served-By: zone-a\r\nContent-Length: 0\r\n\r\n";
 
-    /** The bound is a lower one, so a slow machine cannot fail it. */
+    /** A client that waited for each timeout would need a minute. */
     @Test
-    void doesNotCatchUpAfterAPause() throws Exception {
+    void keepsItsRateWhileNoResponseComes() throws Exception {
         List<Long> arrivals = new CopyOnWriteArrayList<>();
-        BackendScript slowAtFirst = BackendScript.http(request -> {
+        CountDownLatch thirty = new CountDownLatch(30);
+        long startNanos = System.nanoTime();
+        BackendScript holding = BackendScript.http(request -> {
             arrivals.add(System.nanoTime());
-            if (arrivals.size() == 1) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(700));
-            }
+            thirty.countDown();
+            Await.passed(thirty);
             return RESPONSE;
         });
-        try (RecordingBackend backend = RecordingBackend.start(slowAtFirst);
+        try (RecordingBackend backend = RecordingBackend.start(holding);
                 DemoTraffic traffic = new DemoTraffic()) {
             traffic.start(backend.port());
-            Await.until("30 requests", () -> arrivals.size() >= 30);
+            Await.until(Duration.ofSeconds(20), () -> "30 requests", () -> arrivals.size() >= 30);
         }
-        assertThat(Duration.ofNanos(arrivals.get(29) - arrivals.get(1))).isGreaterThan(Duration.ofMillis(250));
+        assertThat(Duration.ofNanos(arrivals.get(29) - startNanos)).isGreaterThan(Duration.ofMillis(500));
     }
 }

@@ -17,6 +17,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +84,22 @@ class SampleSiteIT {
             assertThat(get(ports.webServer(0), "/").statusCode()).isEqualTo(200);
             assertThat(echoed(0, "again")).hasSize(2);
         }
+    }
+
+    @Test
+    void aZoneIsSlowUntilItIsRestoredOrStopped() throws Exception {
+        assertThat(post("/zones/zone-a/slow").body()).isEqualTo("zone-a is slow\nzone-b runs\n");
+        HttpRequest impatient = HttpRequest.newBuilder(uri(ports.webServer(0), "/"))
+                .timeout(Duration.ofMillis(200))
+                .build();
+        assertThatThrownBy(() -> client.send(impatient, BodyHandlers.discarding()))
+                .isInstanceOf(HttpTimeoutException.class);
+        assertThat(post("/zones/zone-a/restore").body()).startsWith("zone-a runs");
+
+        post("/zones/zone-a/slow");
+        post("/zones/zone-a/stop");
+        assertThat(post("/zones/zone-a/slow").body()).startsWith("zone-a is stopped");
+        assertThat(post("/zones/zone-a/start").body()).startsWith("zone-a runs");
     }
 
     @Test
