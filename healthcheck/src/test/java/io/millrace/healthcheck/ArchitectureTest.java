@@ -46,13 +46,16 @@ class ArchitectureTest {
             ".command",
             ".errno",
             ".thread",
+            ".slow",
             ".outlier",
             ".tier",
             ".verdict",
             "");
 
     /** Decisions: no network, no threads; time and chance come in as arguments. */
-    private static final String[] PURE = {ROOT, ROOT + ".verdict..", ROOT + ".tier..", ROOT + ".outlier.."};
+    private static final String[] PURE = {
+        ROOT, ROOT + ".verdict..", ROOT + ".tier..", ROOT + ".outlier..", ROOT + ".slow.."
+    };
 
     private static final Set<String> CLOCKS_AND_CHANCE = Set.of(
             "java.lang.System.nanoTime",
@@ -95,7 +98,8 @@ class ArchitectureTest {
                     ROOT,
                     ROOT + ".verdict..",
                     ROOT + ".tier..",
-                    ROOT + ".outlier..");
+                    ROOT + ".outlier..",
+                    ROOT + ".slow..");
 
     @ArchTest
     static final ArchRule packagesKnowOnlyThoseBehindThem =

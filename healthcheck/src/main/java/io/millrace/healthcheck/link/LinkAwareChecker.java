@@ -250,6 +250,13 @@ public final class LinkAwareChecker {
             }
         }
 
+        @Override
+        public boolean excuses(Check check, ProbeResult timeout, long startedNanos) {
+            return listener.excuses(check, timeout, startedNanos)
+                    || usesOf(check).stream()
+                            .anyMatch(use -> listener.excuses(use.check().check(), timeout, startedNanos));
+        }
+
         private List<Use> usesOf(Check check) {
             return uses.isEmpty() ? List.of() : uses.getOrDefault(check, List.of());
         }

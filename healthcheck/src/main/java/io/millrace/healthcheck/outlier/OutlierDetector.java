@@ -299,6 +299,12 @@ public final class OutlierDetector {
 
     private void endWindow(List<Decision> decisions, long nowNanos) {
         roster.turnWindow();
+        for (Standing standing : roster.standings()) {
+            if (siblings.saturated(standing.index, windowBeganNanos)) {
+                standing.slowness.forget();
+                standing.zone.slowness.forget();
+            }
+        }
         roster.compareLatencies(policy);
         for (Standing standing : roster.standings()) {
             suspect(standing, suspicionOrNull(standing, nowNanos), nowNanos);

@@ -8,4 +8,9 @@ public interface Siblings {
 
     /** Whether the endpoint is out of the way for a moment because connecting to it failed. */
     boolean passedOver(int member);
+
+    /** Whether the endpoint has had all the load that it can take since an instant, which explains its latency. */
+    default boolean saturated(int member, long sinceNanos) {
+        return false;
+    }
 }

@@ -26,6 +26,9 @@ final class Member {
     private String judgedBecause = "";
     private boolean judgedForOnePath;
 
+    /** Why it is ejected as slow; null if it is not. */
+    private String slowBecause;
+
     /** The drill that has taken it out; null for none. */
     private InjectedFailure drill;
 
@@ -131,7 +134,24 @@ final class Member {
 
     /** What the statistics of live traffic say, as against {@link #ejection}. */
     Ejection judged() {
-        return judged;
+        return judged == Ejection.NONE && slow() ? Ejection.ENDPOINT : judged;
+    }
+
+    boolean slow() {
+        return slowBecause != null;
+    }
+
+    void slow(String because) {
+        slowBecause = because;
+    }
+
+    /** A connect backoff does not count, unless it is all that shows the failure of a member without a check. */
+    boolean usableIfNotSlow() {
+        return health == Health.UP
+                && plan.open()
+                && judged == Ejection.NONE
+                && !drilled()
+                && (plan.check() != null || !watch.pending() || slow());
     }
 
     void judge(Ejection ejection, String because) {
@@ -149,15 +169,18 @@ final class Member {
     }
 
     Availability tierAvailabilityWithoutDrill() {
-        Ejection counted = judgedForOnePath && !watch.pending() ? Ejection.NONE : ejection();
+        Ejection counted = judgedForOnePath && !slow() && !watch.pending() ? Ejection.NONE : ejection();
         return Availability.of(health, counted, plan.admin(), plan.weight());
     }
 
     Ejection ejection() {
-        return judged != Ejection.NONE || !watch.pending() ? judged : Ejection.MOMENT;
+        return judged() != Ejection.NONE || !watch.pending() ? judged() : Ejection.MOMENT;
     }
 
     String ejectedBecause() {
+        if (judged == Ejection.NONE && slow()) {
+            return slowBecause;
+        }
         return judged == Ejection.NONE && watch.pending() ? "connect failed" : judgedBecause;
     }
 
@@ -167,7 +190,7 @@ final class Member {
 
     /** What it would be if it were not passed over. */
     Availability availabilityWithoutMoment() {
-        return underDrill(Availability.of(health, judged, plan.admin(), plan.weight()));
+        return underDrill(Availability.of(health, judged(), plan.admin(), plan.weight()));
     }
 
     /**

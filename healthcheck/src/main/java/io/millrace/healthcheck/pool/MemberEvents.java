@@ -104,6 +104,16 @@ final class MemberEvents {
         }
     }
 
+    void slow(Member member, String reason, long sinceNanos, long nowNanos) {
+        Evidence evidence = new Evidence(List.of(Cause.seen(reason)), sinceNanos, nowNanos);
+        tell(Kind.ENDPOINT_EJECTED, member, member.health().name(), "ejected", evidence, nowNanos);
+    }
+
+    void noLongerSlow(Member member, String reason, long nowNanos) {
+        Evidence evidence = Evidence.ofNow(List.of(Cause.seen(reason)), nowNanos);
+        tell(Kind.ENDPOINT_RETURNED, member, "ejected", member.health().name(), evidence, nowNanos);
+    }
+
     /** A zone is marked, or no longer. @param members those in it */
     void zone(List<Member> members, Decision decision, long nowNanos) {
         boolean marked = decision.kind() == Decision.Kind.ZONE_MARKED;

@@ -394,6 +394,13 @@ public final class Monitor {
     /** What the probes say. */
     private final class Results implements Checker.Listener {
         @Override
+        public boolean excuses(Check check, ProbeResult timeout, long startedNanos) {
+            long nowNanos = nanoClock.getAsLong();
+            return watch.refs(check).stream()
+                    .anyMatch(ref -> ref.pool().excuses(ref.member(), timeout, startedNanos, nowNanos));
+        }
+
+        @Override
         public void onChange(VerdictChange change) {
             long nowNanos = nanoClock.getAsLong();
             watch.refs(change.check()).forEach(ref -> ref.pool().verdict(ref.member(), change, nowNanos));

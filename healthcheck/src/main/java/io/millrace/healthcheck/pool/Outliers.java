@@ -8,6 +8,7 @@ import io.millrace.healthcheck.outlier.OutlierDetector;
 import io.millrace.healthcheck.outlier.OutlierPolicy;
 import io.millrace.healthcheck.outlier.Siblings;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /** The judge of a pool's live traffic, whose decisions it carries over to the members. Threading: the health loop. */
 final class Outliers {
@@ -16,7 +17,7 @@ final class Outliers {
     private final OutlierDetector detector;
     private List<Member> members = List.of();
 
-    Outliers(MemberEvents events, long seed) {
+    Outliers(MemberEvents events, BiPredicate<Integer, Long> saturatedSince, long seed) {
         this.events = events;
         this.detector = new OutlierDetector(seed, new Siblings() {
             @Override
@@ -27,6 +28,11 @@ final class Outliers {
             @Override
             public boolean passedOver(int member) {
                 return members.get(member).watch().pending();
+            }
+
+            @Override
+            public boolean saturated(int member, long sinceNanos) {
+                return saturatedSince.test(member, sinceNanos);
             }
         });
     }

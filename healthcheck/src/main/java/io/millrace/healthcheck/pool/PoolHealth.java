@@ -5,9 +5,11 @@ import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
+import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
 import io.millrace.healthcheck.schedule.VerdictChange;
+import io.millrace.healthcheck.slow.PoolSampler;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
@@ -78,6 +80,10 @@ public final class PoolHealth {
 
     private final ImposedHolds holds;
     private final PoolDrill drill;
+
+    /** Null unless requests are sampled. */
+    private SlowMembers slow;
+
     private PoolPlan plan;
     private TierSelection tierSelection;
     private List<Member> members = List.of();
@@ -106,7 +112,10 @@ public final class PoolHealth {
         this.measuring = new Measuring(surroundings.journal(), surroundings.picksByTier());
         this.shifts = new Shifts(name, surroundings.journal(), measuring);
         this.events = new MemberEvents(name, surroundings.journal());
-        this.outliers = new Outliers(events, surroundings.seed());
+        this.outliers = new Outliers(
+                events,
+                (member, sinceNanos) -> slow != null && slow.detector.saturated(member, sinceNanos),
+                surroundings.seed());
         this.holds = new ImposedHolds(name, surroundings.suspect());
         this.drill = new PoolDrill(name, events, this::suspect);
         apply(plan, List.of(), nowNanos);
@@ -162,6 +171,22 @@ public final class PoolHealth {
         }
         reopened.forEach(outliers::reopened);
         news = true;
+    }
+
+    /** Follows each {@link #apply}. {@code sampler} is null if requests are not sampled. */
+    void sample(PoolSampler sampler, long nowNanos) {
+        if (slow == null && sampler != null) {
+            slow = new SlowMembers(events, () -> news = true, nowNanos);
+        }
+        if (slow != null) {
+            slow.apply(sampler, members, plan.ejection() != null, nowNanos);
+        }
+        slow = sampler == null ? null : slow;
+    }
+
+    /** Whether a probe of a member timed out only because it waited behind requests. */
+    boolean excuses(Member member, ProbeResult result, long startedNanos, long nowNanos) {
+        return slow != null && slow.excuses(member, result, startedNanos, nowNanos);
     }
 
     private static Health initialHealth(MemberPlan member) {
@@ -300,6 +325,9 @@ public final class PoolHealth {
     /** See {@link Monitor#restart}. The caller restarts the checks. */
     void restart(List<FailbackProgress> progress, long nowNanos) {
         outliers.restart("the pool is checked anew", nowNanos);
+        if (slow != null) {
+            slow.detector.returnAll("the pool is checked anew", nowNanos);
+        }
         for (Member member : members) {
             member.restart();
             awaitFirstResult(member, false, FirstCheck.AWAIT, nowNanos);
@@ -318,7 +346,11 @@ public final class PoolHealth {
         members.forEach(member -> known.put(
                 member.plan().name(),
                 new PoolMemory.KnownMember(member.health(), member.plan().tier())));
-        return new PoolMemory(nowNanos, known, outliers.ongoing(), failbacks(nowNanos));
+        List<OngoingEjection> ejections = new ArrayList<>(outliers.ongoing());
+        if (slow != null) {
+            ejections.addAll(slow.detector.ongoing());
+        }
+        return new PoolMemory(nowNanos, known, ejections, failbacks(nowNanos));
     }
 
     /** See {@link Monitor#inherit}. Call it before the members' checks begin. */
@@ -331,6 +363,9 @@ public final class PoolHealth {
         }
         if (routing == null) {
             outliers.resume(memory.ejections(), nowNanos);
+            if (slow != null) {
+                memory.ejections().forEach(ejection -> slow.detector.resume(ejection, nowNanos));
+            }
             restartGate.restart(memory.failbacksOf(plan), memory.atNanos());
         }
     }
@@ -451,6 +486,9 @@ public final class PoolHealth {
 
     /** Does what time brings, short of a decision. */
     void tick(long nowNanos) {
+        if (slow != null) {
+            slow.detector.tick(nowNanos);
+        }
         news |= outliers.advance(nowNanos);
         watched.forEach(member -> lookAtPassOver(member, nowNanos));
         watched.removeIf(member -> !member.watch().pending());
@@ -475,6 +513,9 @@ public final class PoolHealth {
 
     /** Decides anew. Returns the same object as before when nothing changes. */
     Routing decide(long nowNanos) {
+        if (slow != null) {
+            slow.detector.returnIfLast(nowNanos);
+        }
         news = false;
         decidedNanos = nowNanos;
         outliers.returnLastOfTiers(nowNanos);

@@ -291,6 +291,7 @@ final class Watch {
         } else {
             entry.pool.apply(plan, why, nowNanos);
         }
+        entry.pool.sample(watched.sampler(), nowNanos);
         if (inherited.containsKey(plan.name())) {
             entry.pool.inherit(inherited.get(plan.name()), nowNanos);
         }

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.slow.PoolSampler;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -14,9 +15,19 @@ import java.util.function.Supplier;
  *     then the movement of traffic is not measured
  * @param onGone told the index of a member that is DOWN because nobody answers there any more, so that what waits for it need
  *     wait no longer; after the routing without it, on the health loop, must not block
+ * @param sampler null unless the program samples requests, to keep busy members in and take slow ones out
  */
 public record WatchedPool(
-        PoolPlan plan, Consumer<Routing> onRouting, Supplier<long[]> picksByTier, IntConsumer onGone) {
+        PoolPlan plan,
+        Consumer<Routing> onRouting,
+        Supplier<long[]> picksByTier,
+        IntConsumer onGone,
+        PoolSampler sampler) {
+
+    /** A pool whose requests are not sampled. */
+    public WatchedPool(PoolPlan plan, Consumer<Routing> onRouting, Supplier<long[]> picksByTier, IntConsumer onGone) {
+        this(plan, onRouting, picksByTier, onGone, null);
+    }
 
     /** A pool whose program does nothing for those that wait for an answer of a member that is gone. */
     public WatchedPool(PoolPlan plan, Consumer<Routing> onRouting, Supplier<long[]> picksByTier) {

@@ -52,6 +52,9 @@ final class CheckRun extends Due {
     private boolean urgedBefore;
     private long lastUrgedNanos;
 
+    /** The outcome of the last probe that did not time out. */
+    private Outcome lastAnswer;
+
     private ProbeResult lastResult;
     private long lastDurationNanos;
     private long lastEndClockNanos;
@@ -59,6 +62,11 @@ final class CheckRun extends Due {
     CheckRun(Check check, Health inherited, long clockNanos) {
         CheckTiming timing = check.timing();
         this.check = check;
+        this.lastAnswer = switch (inherited) {
+            case UP, UNKNOWN -> Outcome.PASS;
+            case DEGRADED -> Outcome.DEGRADED;
+            case DOWN -> Outcome.FAIL;
+        };
         this.verdict = new Verdict(timing, inherited, clockNanos);
         this.timeoutNanos = timing.timeout().toNanos();
         this.fastNanos = Math.max(
@@ -154,9 +162,19 @@ final class CheckRun extends Due {
         urgentNanos = Math.min(urgentNanos, lastStartNanos + fastNanos);
     }
 
+    /** What the timeout of a busy target counts as. */
+    ProbeResult excused(ProbeResult timeout) {
+        return lastAnswer == Outcome.FAIL
+                ? timeout
+                : new ProbeResult(lastAnswer, timeout.layer(), timeout.reason(), "behind requests that are served");
+    }
+
     Effect ended(Flight flight, ProbeResult result, long nowNanos, long clockNanos) {
         flights.remove(flight);
         lastResult = result;
+        if (result.outcome() != Outcome.INCONCLUSIVE && result.reason() != ProbeResult.Reason.TIMED_OUT) {
+            lastAnswer = result.outcome();
+        }
         lastDurationNanos = nowNanos - flight.tookOffNanos;
         lastEndClockNanos = clockNanos;
         return verdict.fold(result, flight.startedNanos, clockNanos);

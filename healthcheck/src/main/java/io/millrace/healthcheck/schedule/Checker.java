@@ -53,6 +53,11 @@ public final class Checker {
 
         /** Called when a probe has started. */
         default void onStart(Check check, long startedNanos) {}
+
+        /** Whether a probe timed out only because its target is busy. The target's last answer then still holds. */
+        default boolean excuses(Check check, ProbeResult timeout, long startedNanos) {
+            return false;
+        }
     }
 
     /**
@@ -346,6 +351,11 @@ public final class Checker {
         long nowNanos = lookAtClock();
         ProbeResult result = flights.ended(flight, raw);
         CheckRun run = flight.run;
+        if (result.outcome() == ProbeResult.Outcome.FAIL
+                && result.reason() == ProbeResult.Reason.TIMED_OUT
+                && listener.excuses(run.check(), result, flight.startedNanos)) {
+            result = run.excused(result);
+        }
         Health before = run.verdict().health();
         Effect effect = run.ended(flight, result, time.nanos(), nowNanos);
         if (run.settledBy(result)) {

@@ -121,7 +121,8 @@ public final class NodeHealth implements AutoCloseable {
                                 LinkPlans.of(pool),
                                 new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
                                 pool::picksByTier,
-                                member -> abandon(pool.endpoints(), member)))
+                                member -> abandon(pool.endpoints(), member),
+                                pool.samplerOrNull()))
                         .toList());
         shown = read();
     }

@@ -285,6 +285,11 @@ public final class ClientSession extends Deadline {
         return session;
     }
 
+    /** Whether the client has a key, with or without a session. */
+    public boolean recognized() {
+        return kind != null;
+    }
+
     /** What has become of it so far; null for nothing. */
     public AffinityOutcome outcomeOrNull() {
         return outcome;

@@ -4,6 +4,8 @@ import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolHealth;
 import io.millrace.healthcheck.pool.PoolPlan;
 import io.millrace.healthcheck.pool.Routing;
+import io.millrace.healthcheck.slow.PoolSampler;
+import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.PoolTimeouts;
@@ -47,6 +49,7 @@ public final class Pool {
 
     private final int idlePerWorker;
     private final boolean mayShare;
+    private final PoolSampler sampler;
     private final DownEndpoints downEndpoints = new DownEndpoints();
     private volatile Lanes lanes;
     private volatile int retryEpoch;
@@ -99,7 +102,23 @@ public final class Pool {
         boolean chosenByEndpoint = upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls() != null;
         this.mayShare =
                 (upstream.protocol() == UpstreamProtocol.H2 || chosenByEndpoint) && !upstream.identifiesClient();
+        this.sampler = config.connections().overload() == null
+                ? null
+                : new PoolSampler(inOrder.stream().map(Endpoint::sampler).toList(), this::pressure);
         route(PoolHealth.initial(plan));
+    }
+
+    private PoolSampler.Pressure pressure(int place, long nowNanos) {
+        LearnedLimit limit = endpoints[place].learnedLimit();
+        if (limit.backlogged(nowNanos)) {
+            return PoolSampler.Pressure.BACKLOGGED;
+        }
+        return limit.state(nowNanos).enforced() ? PoolSampler.Pressure.LIMITED : PoolSampler.Pressure.NONE;
+    }
+
+    /** Null without {@code overload}. */
+    public PoolSampler samplerOrNull() {
+        return sampler;
     }
 
     /** Whether a pool that is made of these would be this one, but for its clients. */

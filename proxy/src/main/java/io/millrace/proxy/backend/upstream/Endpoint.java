@@ -4,6 +4,7 @@ import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.outlier.News;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.healthcheck.slow.EndpointSampler;
 import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
@@ -96,6 +97,7 @@ public final class Endpoint {
     private final Outage outage = new Outage();
     private final Traffic traffic;
     private final LearnedLimit learnedLimit = new LearnedLimit();
+    private final EndpointSampler sampler = new EndpointSampler();
     private final Tally tally = new Tally();
     private volatile boolean retired;
     private volatile EndpointLinks links;
@@ -250,6 +252,11 @@ public final class Endpoint {
     /** It learns only in a pool with {@code overload}. */
     public LearnedLimit learnedLimit() {
         return learnedLimit;
+    }
+
+    /** It is used only in a pool with {@code overload}. */
+    public EndpointSampler sampler() {
+        return sampler;
     }
 
     /** What has come of all that it was given. */

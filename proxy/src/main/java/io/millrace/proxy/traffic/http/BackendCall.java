@@ -45,6 +45,7 @@ public final class BackendCall {
     final Passage passage = new Passage();
     final SentBody sentBody = new SentBody(this);
     final Bond bond;
+    final RequestSampling sampling;
     final RequestSender sender;
     public final ResponseReceiver receiver;
     public final Repeats repeats;
@@ -69,6 +70,7 @@ public final class BackendCall {
         this.request = exchange.request;
         this.recorder = exchange.recorder;
         this.bond = new Bond(worker);
+        this.sampling = new RequestSampling(this, request);
         this.search = new Search(this, exchange);
         this.sender = new RequestSender(this, exchange);
         this.receiver = new ResponseReceiver(this, exchange);
@@ -223,6 +225,9 @@ public final class BackendCall {
         state = State.SENT;
         passage.requests(EndpointErrors.pathHash(request.head()));
         recorder.sending(taken.endpoint(), passage.sentNanos());
+        if (downstream.requestComplete()) {
+            sampling.onSent();
+        }
         taken.begin(this);
         if (sentBody.begun()) {
             sentBody.repeat(taken, worker.allocator());
@@ -329,6 +334,7 @@ public final class BackendCall {
 
     /** The response head is late. */
     void onHeadTimeout() {
+        sampling.onTimeout(worker.nowNanos());
         passage.failed(worker.nowNanos());
         if (!repeats.tryRetry(Failure.HEAD_TOO_LATE.status())) {
             exchange.fail(Failure.HEAD_TOO_LATE);
@@ -366,6 +372,9 @@ public final class BackendCall {
     /** Fails the exchange, and counts that against the endpoint if it is to blame. */
     public void fail(Failure failure) {
         boolean awaitsResponse = state != State.ANSWERING && downstream.requestComplete();
+        if (failure == Failure.REQUEST_TIMEOUT && awaitsHead()) {
+            sampling.onTimeout(worker.nowNanos());
+        }
         EndpointBlame.requestFailed(failure, passage, awaitsResponse, exchange.requestNanos(), worker.nowNanos());
         exchange.fail(failure);
     }
@@ -387,6 +396,7 @@ public final class BackendCall {
             return;
         }
         state = State.IDLE;
+        sampling.end();
         sentBody.drop();
         repeats.stopWaiting();
         search.stop();

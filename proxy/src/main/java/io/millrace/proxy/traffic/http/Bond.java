@@ -102,6 +102,15 @@ final class Bond {
         return way == Way.COOKIE ? cookie.bindingOrNull(endpoint, overTls || forwardedSecure) : null;
     }
 
+    /** Whether the request has a valid cookie, or a key for the table. */
+    boolean recognized() {
+        return switch (way) {
+            case NONE -> false;
+            case COOKIE -> cookie.recognized();
+            case TABLE -> table.session().recognized();
+        };
+    }
+
     /** What has become of it; null for nothing. */
     AffinityOutcome outcomeOrNull() {
         return switch (way) {

@@ -125,6 +125,10 @@ final class CookieBond {
         return affinity.binding(place, overTls);
     }
 
+    boolean recognized() {
+        return found >= 0;
+    }
+
     /** What has become of it; null for nothing. */
     AffinityOutcome outcomeOrNull() {
         return outcome;

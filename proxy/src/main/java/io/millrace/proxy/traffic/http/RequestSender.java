@@ -109,6 +109,7 @@ public final class RequestSender {
         call.sentBody.onBodyEnd(trailers, trailersLength);
         call.upstream().requestEnd(trailers, trailersLength);
         call.passage.sent(call.worker.nowNanos());
+        call.sampling.onSent();
         exchange.armIdle();
     }
 

@@ -111,10 +111,14 @@ public final class ResponseReceiver {
         }
         recorder.course().answered(status, call.passage.sentNanos(), nowNanos);
         call.upstream().endpoint().answered(call.passage.sentNanos());
+        call.sampling.onResponse(status, nowNanos);
     }
 
     /** Ties the client's session to the endpoint. Returns the value of the affinity cookie to set, or null. */
     private byte @Nullable [] bind(ResponseHead response) {
+        if (call.sampling.keepsSession()) {
+            return null;
+        }
         byte[] cookie = call.bond.answeredOrNull(
                 response, call.upstream().endpoint(), request.client().secure(), call.worker.nowNanos());
         recorder.affinity(call.bond.outcomeOrNull());

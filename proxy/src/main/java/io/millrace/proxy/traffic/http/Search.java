@@ -287,6 +287,10 @@ final class Search implements EndpointSlot.Waiter {
     }
 
     private Endpoint pickOrNull(long nowNanos) {
+        Endpoint trial = exchange.sampling.pickTrial(tried == null, nowNanos);
+        if (trial != null) {
+            return trial;
+        }
         Endpoint endpoint = bond.pickOrNull(pool, worker, tried, key, nowNanos);
         if (endpoint == null && !slotBlocked()) {
             endpoint = lost == null || pool.rulesOut(lost) ? null : lost;

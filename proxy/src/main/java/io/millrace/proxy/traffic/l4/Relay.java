@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.l4;
 
+import io.millrace.healthcheck.slow.EndpointSampler;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.net.egress.LinkLease;
 import io.millrace.proxy.net.loop.Deadline;
@@ -38,6 +39,7 @@ public final class Relay extends Deadline {
     private long lastMoveNanos;
     private long begunNanos;
     private long endNanos;
+    private EndpointSampler sampler;
     private boolean limited;
     private boolean ended;
     private By by;
@@ -202,6 +204,11 @@ public final class Relay extends Deadline {
         lastMoveNanos = worker.coarseNanos();
     }
 
+    /** Makes bytes from the backend count as proof that it still serves. */
+    void reportServing(EndpointSampler to) {
+        sampler = to;
+    }
+
     /** Bytes have come from a side. */
     void carried(By side, long bytes) {
         moved();
@@ -209,6 +216,9 @@ public final class Relay extends Deadline {
             course.received(bytes);
         } else {
             course.sent(bytes);
+            if (sampler != null) {
+                sampler.served();
+            }
         }
         worker.reports().moved(course);
     }

@@ -381,6 +381,9 @@ public final class TcpDownstream extends ProtocolConnection
         long idleNanos = pool.timeouts().relayIdle().toNanos();
         relay = new Relay(worker, socket, upstream, idleNanos, course, this::relayEnded);
         relay.keepBackendAlive(pool.config().connections().keepalive());
+        if (pool.samplerOrNull() != null) {
+            relay.reportServing(endpoint.sampler());
+        }
         if (session != null && session.readsAnswer()) {
             relay.showAnswer(in -> session.answered(endpoint, in));
         }

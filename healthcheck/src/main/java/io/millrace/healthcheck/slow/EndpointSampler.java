@@ -1,0 +1,62 @@
+package io.millrace.healthcheck.slow;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands out the few samples that the health loop wants of one endpoint.
+ *
+ * <p>Threading: any thread. It takes no lock and allocates nothing.
+ */
+@NullMarked
+public final class EndpointSampler {
+
+    final AtomicReference<@Nullable Sample> requests = new AtomicReference<>();
+    final AtomicReference<@Nullable Sample> responses = new AtomicReference<>();
+
+    /** The latency of the first response since the health loop has reset it to 0. */
+    final AtomicLong servedInNanos = new AtomicLong();
+
+    final LongAdder inTime = new LongAdder();
+    final LongAdder delayed = new LongAdder();
+
+    /** A sample for a request that has just been sent; null if none is wanted. */
+    public @Nullable Sample sampleRequest() {
+        return take(requests);
+    }
+
+    /**
+     * A sample for a good response whose request had none; null if none is wanted. It finds the quick responses among
+     * any number of long polls.
+     */
+    public @Nullable Sample sampleResponse(long tookNanos) {
+        return tookNanos <= Sample.LATE_NANOS ? take(responses) : null;
+    }
+
+    /** The application has responded to a client. An accepted connection does not show that. */
+    public void served() {
+        noteFirst(0);
+    }
+
+    /** The same for a request. */
+    public void served(long tookNanos) {
+        noteFirst(tookNanos);
+        if (tookNanos <= QueueSigns.DELAYED_NANOS) {
+            (tookNanos <= Sample.LATE_NANOS ? inTime : delayed).increment();
+        }
+    }
+
+    private void noteFirst(long tookNanos) {
+        if (servedInNanos.get() == 0) {
+            servedInNanos.set(Math.max(1, tookNanos));
+        }
+    }
+
+    private static @Nullable Sample take(AtomicReference<@Nullable Sample> unused) {
+        Sample top = unused.get();
+        return top != null && unused.compareAndSet(top, top.next) ? top : null;
+    }
+}

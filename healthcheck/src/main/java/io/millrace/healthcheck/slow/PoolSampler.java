@@ -1,0 +1,56 @@
+package io.millrace.healthcheck.slow;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What the data path of one pool shares with its {@link SlowDetector}. Threading: any thread, without locks. */
+@NullMarked
+public final class PoolSampler {
+
+    /** What a concurrency limit knows of an endpoint. */
+    public enum Pressure {
+        NONE,
+        /** The limit holds requests back. */
+        LIMITED,
+        /** The endpoint works off a queue, and may respond to nobody in time. */
+        BACKLOGGED
+    }
+
+    /** The concurrency limits of the pool's members. Threading: the health loop. */
+    public interface Limits {
+        Pressure pressure(int member, long nowNanos);
+    }
+
+    final List<EndpointSampler> members;
+    final Limits limits;
+    volatile List<Trial> trials = List.of();
+
+    /** {@code members} are in the order of the pool's plan. One that stays in the next plan keeps its state. */
+    public PoolSampler(List<EndpointSampler> members, Limits limits) {
+        this.members = List.copyOf(members);
+        this.limits = limits;
+    }
+
+    /** Whether {@link #takeTrial} may find one. */
+    public boolean hasTrials() {
+        return !trials.isEmpty();
+    }
+
+    /** Makes a request a trial if one is wanted; otherwise null. {@code kind} is as in {@link Sample#sent}. */
+    public @Nullable Trial takeTrial(int kind, Trial.Cost cost, long nowNanos) {
+        List<Trial> open = trials;
+        for (int i = 0; i < open.size(); i++) {
+            Trial trial = open.get(i);
+            if (!trial.taken.get() && trial.terms.accept(kind, cost, nowNanos) && !trial.taken.getAndSet(true)) {
+                return trial;
+            }
+        }
+        return null;
+    }
+
+    /** The index of the member that a trial goes to. */
+    public int memberOf(Trial trial) {
+        return members.indexOf(trial.target());
+    }
+}
