@@ -54,6 +54,18 @@ final class ExplainRequestTest {
     }
 
     @Test
+    void showsThePriorityAndThePoolsOverloadControl() throws IOException {
+        text = FILE.replace("name: p,", "name: p, overload: on,")
+                .replace("name: probe,", "name: probe, priority: high,");
+        explain("http://a/health", "--listener", "web");
+        assertThat(output.toString())
+                .contains(
+                        "pools with overload control 1",
+                        "route priority under overload: high",
+                        "pool p sheds by priority");
+    }
+
+    @Test
     void followsTheOrderTheFormTheSchemeAndTheSource() throws IOException {
         text = """
                 listeners:

@@ -34,6 +34,7 @@ class DeclarationsTest {
                 8 = TicketSharing.TOPIC
                 9 = ClusterPeers.TOPIC
                 10 = DemandExchange.TOPIC
+                11 = DemandSampling.LEARNED_TOPIC
                 """);
     }
 

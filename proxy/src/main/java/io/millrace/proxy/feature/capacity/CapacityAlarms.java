@@ -40,7 +40,7 @@ public final class CapacityAlarms {
     /**
      * Returns the events that follow from the next check.
      *
-     * @param check null if no capacity is declared
+     * @param check null if no capacity is declared or learned
      * @param drill the name of the running drill, which marks the events
      */
     public List<Change> next(@Nullable CapacityCheck check, @Nullable String drill) {

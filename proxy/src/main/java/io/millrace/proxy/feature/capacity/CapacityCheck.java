@@ -113,6 +113,7 @@ public record CapacityCheck(
                 zone.loadNow(),
                 zone.loadAfter(),
                 zone.capacity(),
+                zone.capacityLearned(),
                 largest(parts, Destination::utilization),
                 null);
     }

@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 @NullMarked
 final class CapacityCommand extends Ctl.Subcommand implements Callable<Integer> {
 
-    @Option(names = "--reset", description = "First forget the peak demand, on all nodes of a cluster.")
+    @Option(
+            names = "--reset",
+            description = "First forget the peak demand and learned capacities, on all nodes of a cluster.")
     private boolean reset;
 
     @Mixin

@@ -53,7 +53,7 @@ public final class CapacityFeature implements Feature {
 
     @Override
     public StatusMember<CapacitySummary> statusMember() {
-        return new StatusMember<CapacitySummary>("capacity", "Missing if no capacity is declared") {
+        return new StatusMember<CapacitySummary>("capacity", "Missing if no capacity is declared or learned") {
             @Override
             public @Nullable CapacitySummary read(NodeContext node) {
                 return CapacitySummary.of(node.part(NodeCapacity.class).latest());

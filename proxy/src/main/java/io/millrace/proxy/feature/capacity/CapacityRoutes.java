@@ -69,7 +69,7 @@ final class CapacityRoutes {
                         .thatWaits(),
                 Route.post(
                                 "/capacity/reset",
-                                "Forget the peak demand, on all nodes of a cluster",
+                                "Forget the peak demand and learned capacities, on all nodes of a cluster",
                                 PeakReset.class,
                                 CapacityCheck.class,
                                 this::reset)

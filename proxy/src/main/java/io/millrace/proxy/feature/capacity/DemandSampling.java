@@ -1,7 +1,9 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.gtm.answer.AnswerTable;
+import io.millrace.proxy.backend.overload.LimitState;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.value.Workload;
 import io.millrace.proxy.control.NodeContext;
@@ -12,6 +14,8 @@ import io.millrace.proxy.feature.gtm.NodeGtm;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.sessionsync.shared.NodeReports;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,9 +27,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class DemandSampling {
     private static final ReportTopic DEMAND_TOPIC = new ReportTopic(4);
+    private static final ReportTopic LEARNED_TOPIC = new ReportTopic(11);
 
     private final NodeContext node;
     private final DemandTracker tracker;
+    private final LearnedCapacity learned;
     private final LoadSampler sampler = new LoadSampler(NanoClock.now());
     private volatile @Nullable DemandReporter reporter;
 
@@ -35,9 +41,10 @@ final class DemandSampling {
     private @Nullable AnswerTable answers;
     private Map<String, Integer> receivingFailover = Map.of();
 
-    DemandSampling(NodeContext node, DemandTracker tracker) {
+    DemandSampling(NodeContext node, DemandTracker tracker, LearnedCapacity learned) {
         this.node = node;
         this.tracker = tracker;
+        this.learned = learned;
     }
 
     /** Call once per second. */
@@ -74,9 +81,39 @@ final class DemandSampling {
                 DEMAND_TOPIC.current(reports),
                 WallClock.source().millis(),
                 nowNanos));
+        Map<String, ByteBuffer> peerShares = LEARNED_TOPIC.current(reports);
+        // The load of an older release is in the demand, but its share of an endpoint would be missing.
+        boolean complete =
+                peerShares.keySet().containsAll(DEMAND_TOPIC.current(reports).keySet());
+        long nowMillis = WallClock.source().millis();
+        learned.update(
+                complete ? saturated(running, nowMillis, nowNanos) : List.of(),
+                peerShares.values(),
+                tracker.resetMillis(),
+                nowMillis);
         if (inCluster) {
+            LEARNED_TOPIC.publish(reports, learned.message(config.node().name(), NodeReports.MAX_BYTES));
             DEMAND_TOPIC.publish(reports, tracker.message(NodeReports.MAX_BYTES));
         }
+    }
+
+    private static List<LearnedCapacity.Share> saturated(InForce running, long nowMillis, long nowNanos) {
+        List<LearnedCapacity.Share> shares = new ArrayList<>();
+        String name = running.config().node().name();
+        for (Pool pool : running.pools()) {
+            if (pool.config().connections().overload() == null) {
+                continue;
+            }
+            for (Endpoint endpoint : pool.endpoints()) {
+                LimitState state = endpoint.learnedLimit().state(nowNanos);
+                if (state.enforced() && state.saturatedPerSecond() > 0) {
+                    String key =
+                            LearnedCapacity.key(pool.name(), endpoint.identity().hostAndPort());
+                    shares.add(new LearnedCapacity.Share(name, key, state.saturatedPerSecond(), nowMillis));
+                }
+            }
+        }
+        return shares;
     }
 
     private @Nullable DemandReporter reporter(Config config) {

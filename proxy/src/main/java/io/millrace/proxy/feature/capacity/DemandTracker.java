@@ -213,6 +213,10 @@ public final class DemandTracker {
         window.clear();
     }
 
+    synchronized long resetMillis() {
+        return resetMillis;
+    }
+
     /** What the other nodes need to know after the last tick. */
     public synchronized byte[] message(int maxBytes) {
         return new DemandMessage(own.sequence(), own.zone(), resetMillis, own.samples(), peaks.highest())

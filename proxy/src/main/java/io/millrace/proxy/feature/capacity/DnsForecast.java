@@ -267,6 +267,7 @@ final class DnsForecast {
                 Utilization.orNull(now),
                 Utilization.orNull(after),
                 Utilization.orNull(limit),
+                null,
                 Utilization.ratio(after, limit),
                 null);
     }

@@ -74,6 +74,7 @@ final class LinkForecast {
                 bandwidth(now),
                 bandwidth(after),
                 capacity,
+                null,
                 capacity == null ? null : (Double) result.load(),
                 null);
         outcome.links.add(links);

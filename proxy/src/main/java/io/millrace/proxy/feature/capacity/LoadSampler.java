@@ -1,8 +1,11 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolCounters;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.config.value.Workload;
+import io.millrace.proxy.traffic.http.Failure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,7 @@ public final class LoadSampler {
         static final Counts NONE = new Counts(0, 0, 0);
     }
 
-    /** By endpoint, and by a pool's counter of requests without an endpoint. Both outlive a reload that keeps them. */
+    /** By endpoint, and by a pool's counters for requests without an endpoint. Both outlive a reload that keeps them. */
     private Map<Object, Counts> last = new HashMap<>();
 
     private long lastNanos;
@@ -35,9 +38,8 @@ public final class LoadSampler {
         Map<Object, Counts> next = new HashMap<>();
         Map<String, Workload> loads = new HashMap<>();
         for (Pool pool : pools) {
-            var unserved = pool.counters().unavailable();
-            long requests =
-                    since(unserved, new Counts(unserved.sum(), 0, 0), next).requests();
+            long requests = since(pool.counters(), new Counts(turnedAway(pool.counters()), 0, 0), next)
+                    .requests();
             long bytesIn = 0;
             long bytesOut = 0;
             long connections = 0;
@@ -60,6 +62,17 @@ public final class LoadSampler {
         last = next;
         lastNanos = nowNanos;
         return loads;
+    }
+
+    /** Requests that no endpoint got are demand too. */
+    private static long turnedAway(PoolCounters counters) {
+        long requests = counters.unavailable().sum()
+                + counters.failures().count(Failure.QUEUE_FULL.word())
+                + counters.failures().count(Failure.QUEUE_TIMEOUT.word());
+        for (Priority priority : Priority.values()) {
+            requests += counters.limiter().shed(priority);
+        }
+        return requests;
     }
 
     private Counts since(Object owner, Counts now, Map<Object, Counts> next) {

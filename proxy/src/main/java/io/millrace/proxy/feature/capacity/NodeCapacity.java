@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The peak demand and the capacity check of a node. Its thread samples the load each second. It repeats the check, with
- * metrics and alarms, only while the configuration declares a capacity.
+ * metrics and alarms, only while a capacity is declared or learned.
  *
  * <p>Threading: any thread but a worker or the health loop.
  */
@@ -55,10 +55,14 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
     private static final StateMessage<SavedCapacity> STATE = new StateMessage<>("capacity/1", SavedCapacity.class);
 
     /** What passes to the successor in an upgrade. */
-    record SavedCapacity(DemandTracker.SavedDemand demand, List<Workload> window) {}
+    record SavedCapacity(
+            DemandTracker.SavedDemand demand,
+            List<Workload> window,
+            @Nullable List<LearnedCapacity.Share> learned) {}
 
     private final NodeContext node;
     private final DemandTracker tracker = new DemandTracker();
+    private final LearnedCapacity learned = new LearnedCapacity();
     private final DemandSampling sampling;
     private final CapacityMetrics metrics;
     private final CapacityAlarms alarms = new CapacityAlarms();
@@ -73,7 +77,7 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
 
     NodeCapacity(NodeContext node) {
         this.node = node;
-        this.sampling = new DemandSampling(node, tracker);
+        this.sampling = new DemandSampling(node, tracker, learned);
         this.metrics = new CapacityMetrics(new Registration(node.metrics()));
     }
 
@@ -102,7 +106,7 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
 
     @Override
     public void offer(TransferSink successor) throws IOException {
-        successor.send(STATE.of(new SavedCapacity(tracker.save(MAX_PEAK_BYTES), sampling.window())));
+        successor.send(STATE.of(new SavedCapacity(tracker.save(MAX_PEAK_BYTES), sampling.window(), learned.shares())));
     }
 
     @Override
@@ -119,6 +123,9 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
     private void inherit(SavedCapacity saved) {
         tracker.inherit(saved.demand(), WallClock.source().millis());
         sampling.inherit(saved.window());
+        if (saved.learned() != null) {
+            saved.learned().forEach(learned::add);
+        }
     }
 
     /** Predicts from the health, overrides and peak demand of this moment. */
@@ -147,7 +154,8 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
                 answers,
                 capacity,
                 tracker.demand(capacity.demands()),
-                node.part(NodeLinks.class).health().headroom()));
+                node.part(NodeLinks.class).health().headroom(),
+                learned.byEndpoint()));
     }
 
     /** Runs the N-1 check now. */
@@ -155,7 +163,7 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
         return CapacityCheck.of(whatIf(), config().declared(), tracker.nodes());
     }
 
-    /** The result of the last repeated check; null if no capacity is declared. */
+    /** The result of the last repeated check; null if no capacity is declared or learned. */
     public @Nullable CapacityCheck latest() {
         return latest;
     }
@@ -170,9 +178,11 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
         return tracker.demand(Map.of()).reported();
     }
 
-    /** Forgets the peak demand, on all nodes of a cluster. */
+    /** Forgets the peak demand and the learned capacities, on all nodes of a cluster. */
     public void resetPeaks() {
-        tracker.reset(WallClock.source().millis());
+        long nowMillis = WallClock.source().millis();
+        tracker.reset(nowMillis);
+        learned.expire(tracker.resetMillis(), nowMillis);
     }
 
     private boolean round() {
@@ -197,7 +207,7 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
     }
 
     private void refresh() {
-        CapacityCheck check = config().declared() ? check() : null;
+        CapacityCheck check = config().declared() || !learned.shares().isEmpty() ? check() : null;
         latest = check;
         metrics.show(check);
     }

@@ -37,11 +37,12 @@ final class PoolForecast {
     private final List<MemberStatus> members;
     private final List<EndpointConfig> endpoints;
     private final CapacityConfig capacity;
+    private final Map<String, Double> learned;
     private final Workload demand;
     private final Map<String, Double> nodeZones;
     private final double[] now;
 
-    PoolForecast(PoolState pool, CapacityConfig capacity, Demand demand) {
+    PoolForecast(PoolState pool, CapacityConfig capacity, Demand demand, Map<String, Double> learned) {
         this.pool = pool;
         this.name = pool.config().name();
         this.members = pool.status().members();
@@ -49,6 +50,7 @@ final class PoolForecast {
                 .flatMap(zone -> zone.endpoints().stream())
                 .toList();
         this.capacity = capacity;
+        this.learned = pool.config().connections().overload() == null ? Map.of() : learned;
         this.demand = demand.pools().getOrDefault(name, Workload.UNKNOWN);
         this.nodeZones = pool.plan().tiers().preferLocal() ? demand.nodeZones().getOrDefault(name, Map.of()) : Map.of();
         this.now = shares(Set.of());
@@ -133,6 +135,7 @@ final class PoolForecast {
     private Destination zone(ZoneConfig zone, int first, Set<String> lost, double[] after) {
         List<Destination> ofZone = new ArrayList<>();
         List<Workload> working = new ArrayList<>();
+        ZoneEstimate estimate = new ZoneEstimate();
         double weight = 0;
         double workingWeight = 0;
         for (int i = first; i < first + zone.endpoints().size(); i++) {
@@ -141,11 +144,18 @@ final class PoolForecast {
             boolean works = works(i, lost) && (member.availability() != Availability.UNAVAILABLE || after[i] > 0);
             boolean isLost = lost.contains(member.plan().name());
             ofZone.add(destination(
-                    address(member.plan()), isLost, now[i], after[i], works ? own : Workload.UNKNOWN, null));
+                    address(member.plan()), isLost, now[i], after[i], works ? own : Workload.UNKNOWN, false, null));
             int ownWeight = endpoints.get(i).weight() > 0
                     ? endpoints.get(i).weight()
                     : member.plan().weight();
             weight += ownWeight;
+            if (!learned.isEmpty()) {
+                estimate.add(
+                        own.requests(),
+                        learned.get(LearnedCapacity.key(name, address(member.plan()))),
+                        ownWeight,
+                        works);
+            }
             if (works) {
                 workingWeight += ownWeight;
                 working.add(own);
@@ -158,12 +168,14 @@ final class PoolForecast {
         Workload remaining = working.isEmpty()
                 ? Workload.UNKNOWN
                 : Workload.of(measure -> (sum.amount(measure) == null ? scaled : declared.min(sum)).amount(measure));
+        Workload estimated = remaining.known() ? Workload.UNKNOWN : estimate.capacity();
         return destination(
                 zone.name(),
                 !ofZone.isEmpty() && ofZone.stream().allMatch(Destination::lost),
                 ofZone.stream().mapToDouble(Destination::shareNow).sum(),
                 ofZone.stream().mapToDouble(Destination::shareAfter).sum(),
-                remaining,
+                estimated.known() ? estimated : remaining,
+                estimated.known(),
                 ofZone);
     }
 
@@ -173,6 +185,7 @@ final class PoolForecast {
             double shareNow,
             double shareAfter,
             Workload limit,
+            boolean isLearned,
             @Nullable List<Destination> parts) {
         Workload loadAfter = demand.times(shareAfter);
         return new Destination(
@@ -184,6 +197,7 @@ final class PoolForecast {
                 Utilization.orNull(demand.times(shareNow)),
                 Utilization.orNull(loadAfter),
                 Utilization.orNull(limit),
+                isLearned ? Boolean.TRUE : null,
                 Utilization.ratio(loadAfter, limit),
                 parts);
     }

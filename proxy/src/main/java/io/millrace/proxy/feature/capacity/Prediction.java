@@ -107,8 +107,11 @@ public record Prediction(
             @JsonPropertyDescription("The same after the loss; missing without demand") @Nullable
             Workload loadAfter,
 
-            @JsonPropertyDescription("What remains of its capacity; missing if none is declared") @Nullable
+            @JsonPropertyDescription("What remains of its capacity; missing if none is declared or learned") @Nullable
             Workload capacity,
+
+            @JsonPropertyDescription("True if the capacity was learned at saturation, else missing") @Nullable
+            Boolean capacityLearned,
 
             @JsonPropertyDescription("loadAfter divided by capacity, in the tightest measure") @Nullable
             Double utilization,

@@ -106,13 +106,14 @@ public final class PredictionText {
     static List<String> loadCells(Destination destination) {
         Utilization used = Utilization.of(destination.loadAfter(), destination.capacity());
         Double ratio = destination.utilization();
+        String capacity = used == null
+                ? firstMeasure(destination.capacity())
+                : used.measure().format(used.capacity());
         return List.of(
                 used == null
                         ? firstMeasure(destination.loadAfter())
                         : used.measure().format(used.load()),
-                used == null
-                        ? firstMeasure(destination.capacity())
-                        : used.measure().format(used.capacity()),
+                destination.capacityLearned() != null ? capacity + " (learned)" : capacity,
                 ratio == null ? "-" : Percent.compact(ratio));
     }
 

@@ -6,6 +6,7 @@ import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.feature.links.LinkHeadroom;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,19 @@ import org.jspecify.annotations.Nullable;
  * Everything that a prediction starts from.
  *
  * @param dns null without a traffic manager
+ * @param learned the requests per second of saturated endpoints, by {@link LearnedCapacity#key}
  */
 @NullMarked
 public record Situation(
-        List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand, LinkHeadroom links) {
-    /** A situation without links. */
+        List<PoolState> pools,
+        @Nullable AnswerTable dns,
+        CapacityConfig capacity,
+        Demand demand,
+        LinkHeadroom links,
+        Map<String, Double> learned) {
+    /** A situation without links or learned capacities. */
     public Situation(List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand) {
-        this(pools, dns, capacity, demand, LinkHeadroom.NONE);
+        this(pools, dns, capacity, demand, LinkHeadroom.NONE, Map.of());
     }
 
     /**

@@ -47,10 +47,11 @@ record Utilization(Measure measure, double load, double capacity) {
         }
         double now = Objects.requireNonNullElse(destination.loadNow(), Workload.UNKNOWN)
                 .amountOrZero(after.measure);
-        String message = "%s would be overloaded: %s against a capacity of %s (%s)%s"
+        String message = "%s would be overloaded: %s against a %s of %s (%s)%s"
                 .formatted(
                         subject,
                         after.measure.format(after.load),
+                        destination.capacityLearned() != null ? "learned capacity" : "capacity",
                         after.measure.format(after.capacity),
                         Percent.compact(after.ratio()),
                         after.load > now * FULL ? ", up from " + after.measure.format(now) : "");

@@ -32,7 +32,7 @@ public final class WhatIf {
 
     public WhatIf(Situation situation) {
         pools = situation.pools().stream()
-                .map(pool -> new PoolForecast(pool, situation.capacity(), situation.demand()))
+                .map(pool -> new PoolForecast(pool, situation.capacity(), situation.demand(), situation.learned()))
                 .toList();
         for (PoolForecast pool : pools) {
             pool.zones()

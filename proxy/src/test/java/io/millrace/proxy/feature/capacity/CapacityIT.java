@@ -3,7 +3,11 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.backend.overload.LimitState;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -85,6 +89,33 @@ class CapacityIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Test
+    @Tag("overload")
+    void aClusterAddsUpWhatItsNodesHaveLearned() throws Exception {
+        int[] ports = {ReservedPort.next(), ReservedPort.next()};
+        String text = """
+                node: { name: n%d, workers: 1 }
+                admin: { bind: 127.0.0.1:0 }
+                cluster: { bind: 127.0.0.1:%d, peers: [ 127.0.0.1:%d ], ready-within: 1s }
+                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: web } ]
+                pools: [ { name: web, overload: on, endpoints: [ 127.0.0.1:9 ] } ]
+                """;
+        try (AdminNode one = start("n0", text.formatted(0, ports[0], ports[1]));
+                AdminNode two = start("n1", text.formatted(1, ports[1], ports[0]))) {
+            await(one, "/capacity", check -> {
+                saturate(one.node(), 30);
+                saturate(two.node(), 10);
+                return check.at("/pools/0/zones/0/capacity/requests").asDouble() == 40;
+            });
+            await(one, "/status", status -> status.has("capacity"));
+        }
+    }
+
+    static void saturate(Node node, double perSecond) {
+        Endpoint endpoint = node.context().active().pools().get(0).endpoints().get(0);
+        endpoint.learnedLimit().restore(new LimitState(true, 4, 100_000_000, perSecond), NanoClock.now());
     }
 
     @Test

@@ -41,6 +41,27 @@ final class CapacityUpgradeIT {
     }
 
     @Test
+    void aLearnedCapacityPassesToTheSuccessor() throws Exception {
+        try (UpgradedNode node = new UpgradedNode(directory, """
+                node: { name: test, workers: 1 }
+                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: web } ]
+                pools: [ { name: web, overload: on, endpoints: [ 127.0.0.1:9 ] } ]
+                """)) {
+            Await.until("a repeated check", () -> {
+                CapacityIT.saturate(node.node(), 40);
+                return node.part(NodeCapacity.class).latest() != null;
+            });
+            CapacityIT.saturate(node.node(), 0);
+            node.upgrade();
+            NodeCapacity capacity = node.part(NodeCapacity.class);
+            assertThat(CapacityText.lines(capacity.check())).anyMatch(line -> line.contains("40 requests/s (learned)"));
+            capacity.resetPeaks();
+            assertThat(capacity.check().pools().get(0).zones().get(0).capacity())
+                    .isNull();
+        }
+    }
+
+    @Test
     void theReportsOfBalancersBeforeDuringAndAfterAnUpgradeAddUp() throws Exception {
         try (UpgradedNode node = start("")) {
             report(node, "one");

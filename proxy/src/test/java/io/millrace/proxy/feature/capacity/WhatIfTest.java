@@ -26,6 +26,7 @@ import io.millrace.proxy.feature.capacity.Prediction.Carried;
 import io.millrace.proxy.feature.capacity.Prediction.Destination;
 import io.millrace.proxy.feature.capacity.Prediction.Shortfall;
 import io.millrace.proxy.feature.gtm.GtmConfig;
+import io.millrace.proxy.feature.links.LinkHeadroom;
 import io.millrace.proxy.testing.TestNode;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -43,6 +44,7 @@ class WhatIfTest {
 
     private Selection selection = new Selection(Mode.NORMAL, List.of(Selection.WHOLE));
     private boolean heldBack;
+    private Map<String, Double> learned = Map.of();
 
     private WhatIf pool(String keys, double peak) {
         Config config = TestNode.config(1, """
@@ -70,7 +72,9 @@ class WhatIfTest {
                 List.of(new Situation.PoolState(pool.config(), pool.plan(), status)),
                 null,
                 config.find(CapacityConfig.class),
-                new Demand(peaks, Map.of(), Map.of(), Map.of())));
+                new Demand(peaks, Map.of(), Map.of(), Map.of()),
+                LinkHeadroom.NONE,
+                learned));
     }
 
     private static WhatIf dns(String east, String west, String policies, Conditions conditions) {
@@ -101,6 +105,33 @@ class WhatIfTest {
 
     private static List<String> findings(Prediction prediction) {
         return prediction.findings().stream().map(Shortfall::message).toList();
+    }
+
+    @Test
+    void aZoneWithoutADeclaredCapacityHasWhatMostOfItsEndpointsHaveLearned() {
+        String keys = """
+                overload: on, zones: [ { name: a, endpoints: [ 10.0.0.1:80 ] },
+                  { name: b, role: backup, endpoints: [ 10.0.1.1:80, 10.0.1.2:80, 10.0.1.3:80 ] } ]""";
+        learned = Map.of("web 10.0.1.1:80", 30.0);
+        assertThat(pool(keys, 240).without(List.of(ZONE_A)).carried()).isEqualTo(Carried.UNKNOWN);
+
+        learned = Map.of("web 10.0.1.1:80", 30.0, "web 10.0.1.2:80", 50.0);
+        assertThat(pool(keys, 120).without(List.of(ZONE_A)).carried()).isEqualTo(Carried.YES);
+        assertThat(PredictionText.lines(pool(keys, 240).without(List.of(ZONE_A))))
+                .anyMatch(line -> line.contains("120 requests/s (learned)"))
+                .anyMatch(line -> line.contains("240 requests/s against a learned capacity of 120 requests/s"));
+        assertThat(zones(pool(keys, 240).without(List.of(endpoint("10.0.1.2"))))
+                        .get(1)
+                        .capacity())
+                .hasToString("70 requests/s");
+        assertThat(pool("endpoint-capacity: 80, " + keys, 240)
+                        .without(List.of(ZONE_A))
+                        .carried())
+                .isEqualTo(Carried.YES);
+        assertThat(pool(keys.replace("overload: on,", ""), 240)
+                        .without(List.of(ZONE_A))
+                        .carried())
+                .isEqualTo(Carried.UNKNOWN);
     }
 
     @Test

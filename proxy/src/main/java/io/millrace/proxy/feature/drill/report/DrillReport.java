@@ -154,8 +154,11 @@ public record DrillReport(
             @Nullable
             Workload predicted,
 
-            @JsonPropertyDescription("Missing if none is declared") @Nullable
-            Workload capacity) {}
+            @JsonPropertyDescription("Missing if none is declared or learned") @Nullable
+            Workload capacity,
+
+            @JsonPropertyDescription("True if the capacity was learned at saturation, else missing") @Nullable
+            Boolean capacityLearned) {}
 
     /** The load of one address pool during the drill. */
     public record AddressPoolLoad(

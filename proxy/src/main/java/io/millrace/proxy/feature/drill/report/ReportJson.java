@@ -46,8 +46,9 @@ final class ReportJson {
         for (String holder : List.of("", "/report", "/recording")) {
             addIfMissing(json.at(holder), "failedNodes");
             addIfMissing(json.at(holder + "/chart"), "nodes");
-            addCacheIfMissing(json.at(holder));
-            addCacheIfMissing(json.at(holder + "/requests"));
+            addNullIfMissing(json.at(holder), "cache");
+            addNullIfMissing(json.at(holder + "/requests"), "cache");
+            json.at(holder + "/zones").forEach(zone -> addNullIfMissing(zone, "capacityLearned"));
         }
         T value = MAPPER.treeToValue(json, type);
         if (value == null) {
@@ -63,10 +64,10 @@ final class ReportJson {
         }
     }
 
-    /** Releases without a cache did not write this member of recordings and of request counts. */
-    private static void addCacheIfMissing(JsonNode holder) {
-        if (holder instanceof ObjectNode object && !object.has("cache")) {
-            object.putNull("cache");
+    /** For a member that earlier releases did not write. */
+    private static void addNullIfMissing(JsonNode holder, String member) {
+        if (holder instanceof ObjectNode object && !object.has(member)) {
+            object.putNull(member);
         }
     }
 

@@ -147,7 +147,7 @@ final class ReportSections {
                     first ? measure.format(zone.ratePerSecondBefore()) : "",
                     amount(zone.peak(), measure),
                     amount(zone.predicted(), measure),
-                    amount(zone.capacity(), measure),
+                    amount(zone.capacity(), measure) + (zone.capacityLearned() != null ? " (learned)" : ""),
                     first ? Percent.fine(zone.share()) : "",
                     first ? percent(zone.predictedShare()) : "");
         });

@@ -59,7 +59,8 @@ final class ZoneLoads {
                 predicted == null ? null : (Double) predicted.shareAfter(),
                 peak(zone),
                 predicted == null ? null : predicted.loadAfter(),
-                predicted == null ? null : predicted.capacity());
+                predicted == null ? null : predicted.capacity(),
+                predicted == null ? null : predicted.capacityLearned());
     }
 
     /** Connections and bandwidth are the sums of each node's peak. */

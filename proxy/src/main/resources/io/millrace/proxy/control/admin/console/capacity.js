@@ -17,7 +17,7 @@ const MEASURES = [
 ];
 
 /** The load of a zone or address pool, in the measure that comes closest to its capacity. */
-export function loadOf({loadAfter, capacity, utilization}) {
+export function loadOf({loadAfter, capacity, capacityLearned, utilization}) {
   const measured = MEASURES.filter(([name]) => loadAfter?.[name] !== undefined);
   const used = ([name]) => capacity?.[name] ? loadAfter[name] / capacity[name] : -1;
   const [tightest] = measured.sort((one, other) => used(other) - used(one));
@@ -25,7 +25,8 @@ export function loadOf({loadAfter, capacity, utilization}) {
     return 'no demand known';
   }
   const [name, format] = tightest;
-  return used(tightest) < 0 ? format(loadAfter[name]) : `${format(loadAfter[name])}, ${percent(utilization ?? used(tightest))} of ${format(capacity[name])}`;
+  const origin = capacityLearned ? ' (learned)' : '';
+  return used(tightest) < 0 ? format(loadAfter[name]) : `${format(loadAfter[name])}, ${percent(utilization ?? used(tightest))} of ${format(capacity[name])}${origin}`;
 }
 
 export function growthOf({growth}) {
