@@ -59,6 +59,9 @@ final class Fill implements Fetch.Listener {
 
     private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** How long clients wait in an overloaded pool's queue when a stale response could serve them. */
+    private static final long MAX_QUEUED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** The longest wait of a follower, beyond the page's usual time. */
     static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -80,6 +83,7 @@ final class Fill implements Fetch.Listener {
     private final Runnable resumeLater = this::resumeLater;
     private final Deadline stall = deadline(this::onStalled);
     private final Deadline patience = deadline(this::onOverdue);
+    private final Deadline queueLimit = deadline(this::onQueueLimit);
     private final Deadline backgroundLimit = deadline(this::onBackgroundLimit);
 
     private @Nullable Fetch fetch;
@@ -154,6 +158,9 @@ final class Fill implements Fetch.Listener {
             worker.setDeadline(stall, retryNanos);
         }
         client.start(fetch, waiting != null);
+        if (covered && fetch.queuedByOverload()) {
+            worker.setDeadline(queueLimit, MAX_QUEUED_NANOS);
+        }
     }
 
     /** Fetches or refreshes a response without a client. HEAD brings no body, so no other request joins it. */
@@ -267,6 +274,13 @@ final class Fill implements Fetch.Listener {
         release(Delayed.STALLED);
         if (arriving != null) {
             arriving.response().body.stall();
+        }
+    }
+
+    private void onQueueLimit() {
+        if (Objects.requireNonNull(fetch).queuedByOverload()) {
+            worker.cancelDeadline(patience);
+            onOverdue();
         }
     }
 
@@ -430,6 +444,7 @@ final class Fill implements Fetch.Listener {
         over = true;
         worker.cancelDeadline(stall);
         worker.cancelDeadline(patience);
+        worker.cancelDeadline(queueLimit);
         worker.cancelDeadline(backgroundLimit);
         storage.close();
         if (arriving != null) {

@@ -81,6 +81,14 @@ public final class Fetch {
         exchange.backend().skipConnectRetry();
     }
 
+    /** Whether it waits in the queue of a pool with {@code overload}. */
+    public boolean queuedByOverload() {
+        BackendCall call = exchange.backend();
+        return state == State.LISTENED
+                && call.queued()
+                && call.pool().config().connections().overload() != null;
+    }
+
     void start(@Nullable Interception waiting, Forwarding route, Pool pool, RequestHead unedited, Exchange of) {
         client = waiting;
         if (waiting != null) {

@@ -104,12 +104,13 @@ final class Subrequest extends InternalStream {
     @Override
     public void answerEnd(byte @Nullable [] trailers, int trailersLength) {
         exchange.dispose();
-        listener.accept(new SubrequestResponse(status, headers, bodyTooLarge ? "" : body.toString(), false));
+        listener.accept(new SubrequestResponse(status, headers, bodyTooLarge ? "" : body.toString(), false, false));
     }
 
     @Override
     public void abortAnswer(Failure failure) {
         exchange.dispose();
-        listener.accept(new SubrequestResponse(failure.status() > 502 ? failure.status() : 502, List.of(), "", true));
+        listener.accept(new SubrequestResponse(
+                Math.max(502, failure.status()), List.of(), "", true, failure == Failure.OVERLOADED));
     }
 }

@@ -9,9 +9,10 @@ import org.jspecify.annotations.NullMarked;
  * @param headers without hop-by-hop headers and Content-Length
  * @param body one character for each byte; empty if it was too large to keep
  * @param failed whether the pool gave no complete response; the status is then Millrace's own, such as 503 or 504
+ * @param shed whether it failed because the pool is overloaded
  */
 @NullMarked
-public record SubrequestResponse(int status, List<Header> headers, String body, boolean failed) {
+public record SubrequestResponse(int status, List<Header> headers, String body, boolean failed, boolean shed) {
 
     /** One header line, with one character for each byte. */
     public record Header(String name, String value) {}

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Priority;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.Forward;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ForwardAuth implements RequestFilter {
     private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
+    private static final LocalResponse OVERLOADED = LocalResponse.error(503, "the authentication service is overloaded")
+            .header("Retry-After", "1")
+            .failure("auth_overloaded")
+            .outcome(Outcome.SHED)
+            .build();
 
     /** Where Authelia, oauth2-proxy and others name the user. */
     private static final List<String> USER_HEADERS = List.of("Remote-User", "X-Auth-Request-User", "X-Forwarded-User");
@@ -85,6 +91,10 @@ final class ForwardAuth implements RequestFilter {
     }
 
     private Decision decide(Request request, SubrequestResponse response) {
+        if (response.shed()) {
+            request.record(failed);
+            return OVERLOADED;
+        }
         if (response.failed() || response.status() > 599) {
             request.record(failed);
             return LocalResponse.error(response.failed() ? response.status() : 502, "authentication service failed")
