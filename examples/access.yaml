@@ -19,4 +19,5 @@ listeners:
 
 pools:
   - name: intranet
+    overload: on
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:8080 ] } ]

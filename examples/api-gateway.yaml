@@ -25,6 +25,7 @@ listeners:
       - name: login
         match: { path: =/v1/login, method: [ POST ] }
         pool: users
+        priority: high                                 # shed last when the pool is overloaded
         rewrite: { regex: "^/v1", to: "" }
         rate-limit: { by: source, rate: 5/m, scope: cluster }
       - name: reports
@@ -39,9 +40,11 @@ listeners:
 
 pools:
   - name: users
+    overload: on
     health-check: { type: http, path: /healthz }
     endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ]
   - name: users-next                                   # gets copies of POSTs too, so it has its own database
+    overload: on
     health-check: { type: http, path: /healthz }
     endpoints: [ 10.0.0.4:8080 ]
   - name: reports                                      # slow work: four at a time, and the rest waits

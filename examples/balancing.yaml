@@ -14,13 +14,16 @@ listeners:
 
 pools:
   - name: images                             # caches: each path maps to one endpoint, unless it is overloaded
+    overload: on
     balance: maglev
     hash: { on: path, bounded-load: 1.25 }
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080, { address: 10.0.0.3:8080, weight: 2 } ] } ]
   - name: search                             # response times vary, and some endpoints are slower
+    overload: on
     balance: peak-ewma
     zones: [ { name: zone-a, endpoints: [ 10.0.0.4:8080, 10.0.0.5:8080 ] } ]
   - name: users                              # each user maps to one endpoint, even if it is overloaded
+    overload: on
     balance: rendezvous
     hash: { on: { cookie: session }, bounded-load: off }
     zones: [ { name: zone-a, endpoints: [ 10.0.0.6:8080, 10.0.0.7:8080 ] } ]

@@ -13,8 +13,10 @@ listeners:
 
 pools:                                                 # compare them by the pool label of the metrics
   - name: stable
+    overload: on
     health-check: { type: http, path: /healthz }
     endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ]
   - name: canary
+    overload: on
     health-check: { type: http, path: /healthz }
     endpoints: [ 10.0.0.3:8080 ]

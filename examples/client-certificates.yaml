@@ -26,6 +26,7 @@ listeners:
 
 pools:
   - name: partners
+    overload: on
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ] } ]
   - name: db
     health-check: { type: tcp }

@@ -9,5 +9,6 @@ listeners:
   - { name: web, bind: 127.0.0.1:8081, protocol: http, pool: shop }
 pools:
   - name: shop
+    overload: on
     zones:
       - { name: zone-a, endpoints: [ 127.0.0.1:9001, 127.0.0.1:9002 ] }

@@ -8,5 +8,6 @@ listeners:
   - { name: web, bind: 127.0.0.1:8082, protocol: http, pool: shop }
 pools:
   - name: shop
+    overload: on
     zones:
       - { name: zone-a, endpoints: [ 127.0.0.1:9001, 127.0.0.1:9002 ] }

@@ -24,11 +24,13 @@ listeners:
 
 pools:
   - name: cart
+    overload: on
     upstream-protocol: h2
     timeouts: { response-head: 5m, stream-idle: 1h }   # allow long-idle streams
     health-check: { type: grpc, service: shop.Cart }
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:50051, 10.0.0.2:50051 ] } ]
   - name: shop
+    overload: on
     upstream-protocol: h2
     health-check: { type: grpc }
     zones: [ { name: zone-a, endpoints: [ 10.0.0.3:50051 ] } ]

@@ -35,5 +35,6 @@ listeners:
 
 pools:
   - name: app
+    overload: on
     health-check: { type: http, path: /healthz }
     endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ]

@@ -28,11 +28,13 @@ listeners:
 
 pools:
   - name: www
+    overload: on
     health-check: { type: http, path: /healthz }
     zones:
       - name: zone-a
         endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ]
   - name: api
+    overload: on
     health-check: { type: http, path: /healthz }
     zones:
       - name: zone-a

@@ -26,6 +26,7 @@ listeners:
 
 pools:
   - name: api
+    overload: on                             # learns what the endpoints can serve, and sheds the excess
     health-check: { type: http, path: /healthz, interval: 2s, timeout: 1s, rise: 2, fall: 3 }
     failover: { min-available: 1, overprovisioning: 1.4, hold-down: 30s, slow-start: 30s }
     zones:

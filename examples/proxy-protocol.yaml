@@ -15,6 +15,7 @@ listeners:
 
 pools:
   - name: web
+    overload: on
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ] } ]
   - name: mail
     proxy-protocol: v2                       # send a PROXY header to the backends

@@ -10,10 +10,12 @@ listeners:
 
 pools:
   - name: public
+    overload: on
     tls: {}                                  # the certificate must be for app.example.com
     zones: [ { name: zone-a, endpoints: [ app.example.com:443 ] } ]
 
   - name: internal
+    overload: on
     tls:
       ca: certs/internal-ca.pem
       server-name: internal.example.com      # used for all addresses below

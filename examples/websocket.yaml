@@ -12,6 +12,7 @@ listeners:
 
 pools:
   - name: chat
+    overload: on
     timeouts: { tunnel-idle: 15m }           # longer than the application's ping interval
     health-check: { type: http, path: /healthz }
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:8080, 10.0.0.2:8080 ] } ]

@@ -23,6 +23,7 @@ data:
       - { name: web, bind: ":8080", protocol: http, pool: shop }
     pools:
       - name: shop
+        overload: on
         discovery: { kubernetes: { service: shop, port: http } }
         health-check: { type: http, path: /health }
         # zones: [ { name: zone-a }, { name: zone-b, role: backup } ]    # values of topology.kubernetes.io/zone

@@ -27,7 +27,8 @@ final class MainTest {
     void saysThatAGoodConfigurationIsFine() {
         String example = Path.of("..", "examples", "millrace.yaml").toString();
         assertThat(millrace("check", example)).isEqualTo(0);
-        assertThat(out).hasToString(example + ": fine, listeners 2, pools 2, endpoints 7\n");
+        assertThat(out)
+                .hasToString(example + ": fine, listeners 2, pools 2, endpoints 7, pools with overload control 1\n");
         assertThat(err).hasToString("");
     }
 
