@@ -58,7 +58,7 @@ final class RoutingUpdates implements Consumer<Routing> {
             }
         }
         pool.downEndpoints().update(down, probeSoon, nowNanos);
-        pool.counters().limiter().follow(pool);
+        pool.counters().limiter().follow(pool, nowNanos);
         if (!newlyDown.isEmpty() && pool.config().connections().closeOnDown()) {
             closeConnections(newlyDown);
         }

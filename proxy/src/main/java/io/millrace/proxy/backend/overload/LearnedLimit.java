@@ -1,20 +1,64 @@
 package io.millrace.proxy.backend.overload;
 
+import io.millrace.proxy.backend.overload.Enforcement.Phase;
+import io.millrace.proxy.backend.overload.QueueDetector.Backlog;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** The concurrency limit of one endpoint. Threading: any thread. */
+/**
+ * The concurrency limit of one endpoint. There is none until a {@link QueueDetector} or a {@link Silence} calls for one, and it ends
+ * when requests no longer reach it.
+ *
+ * <p>Threading: any thread. Requests take its monitor only while there is a limit.
+ */
 @NullMarked
 public final class LearnedLimit {
 
-    private volatile LimitState state = LimitState.UNKNOWN;
+    private static final long MIN_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    public LimitState state(long nowNanos) {
-        return state;
+    /** A client that waits longer than this, and than ten base latencies, is taken for a long poll. */
+    private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final long EXCUSED_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final int SILENT_LIMIT = 2;
+
+    private static final long BACKLOG_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
+
+    /** Null until the first request, so that pools without {@code overload} do not pay for it. */
+    private volatile @Nullable QueueDetector detector;
+
+    private volatile @Nullable Enforcement enforcement;
+    private volatile boolean excused;
+    private volatile long excusedNanos;
+    private int lastLimit;
+    private double saturatedPerSecond;
+
+    // ---- state
+
+    public synchronized LimitState state(long nowNanos) {
+        Enforcement active = active(nowNanos);
+        if (active != null && active.phase != Phase.OVERFLOW) {
+            return new LimitState(true, active.search.limit(), active.search.baseNanos(), saturatedPerSecond);
+        }
+        QueueDetector known = detector;
+        return known == null
+                ? LimitState.UNKNOWN
+                : new LimitState(false, lastLimit, known.baseNanos(), saturatedPerSecond);
     }
 
     /** Continues from what another process, or an earlier endpoint at the same address, has learned. */
-    public void restore(LimitState learned, long nowNanos) {
-        state = learned;
+    public synchronized void restore(LimitState learned, long nowNanos) {
+        lastLimit = learned.limit();
+        saturatedPerSecond = learned.saturatedPerSecond();
+        detector(nowNanos).restart(learned.baseNanos());
+        enforcement = null;
+        if (learned.enforced()) {
+            enforce(Phase.LIMITING, learned.limit(), 2 * learned.baseNanos(), RequestKinds.ALL, nowNanos);
+        }
     }
 
     /**
@@ -22,6 +66,273 @@ public final class LearnedLimit {
      * because of load, and may answer nobody in time. This ends by itself, even if the endpoint never responds again.
      */
     public boolean backlogged(long nowNanos) {
-        return state.enforced();
+        return phase(nowNanos) == Phase.BACKLOG;
+    }
+
+    /** Whether the limit rests only on clients that left, which long polls explain as well as overload does. */
+    public synchronized boolean unproven(long nowNanos) {
+        Enforcement active = active(nowNanos);
+        return active != null && active.unproven();
+    }
+
+    public boolean enforced(long nowNanos) {
+        Phase phase = phase(nowNanos);
+        return phase != null && phase != Phase.OVERFLOW;
+    }
+
+    /** Whether the limit may be far below what the endpoint can take, so that a queue in front of it proves no overload. */
+    public synchronized boolean provisional(long nowNanos) {
+        Enforcement active = active(nowNanos);
+        return active != null && (active.phase == Phase.BACKLOG || active.search.starting());
+    }
+
+    /** How long a request takes at present; 0 if unknown. */
+    public synchronized long usualNanos(long nowNanos) {
+        Enforcement active = active(nowNanos);
+        return active == null ? detector(nowNanos).baseNanos() : active.search.usualNanos();
+    }
+
+    // ---- admission
+
+    /** Whether a request that the balancer sends here, and that has waited so long, needs a permit. */
+    public synchronized boolean applies(long kind, long waitedNanos, long nowNanos) {
+        Enforcement active = active(nowNanos);
+        if (active == null || active.phase == Phase.OVERFLOW) {
+            return false;
+        }
+        boolean morePatient = active.unproven() && waitedNanos > active.patienceNanos * 3 / 2;
+        return !morePatient && RequestKinds.covers(active.kinds, kind);
+    }
+
+    /** Limits what the endpoint takes over from {@code full}, or the excess of a whole pool would bury it. */
+    public void limitOverflowFrom(LearnedLimit full, long nowNanos) {
+        if (phase(nowNanos) != null) {
+            return;
+        }
+        int limit = full.state(nowNanos).limit();
+        long usualNanos = full.usualNanos(nowNanos);
+        synchronized (this) {
+            if (enforcement == null) {
+                enforce(Phase.OVERFLOW, Math.max(limit / 4, lastLimit / 2), usualNanos, 0, nowNanos);
+            }
+        }
+    }
+
+    public synchronized boolean hasRoom(long nowNanos) {
+        Enforcement active = active(nowNanos);
+        return active == null || active.hasRoom(nowNanos);
+    }
+
+    /** Returns null if there is no limit. */
+    public synchronized @Nullable Permit issue(long nowNanos) {
+        Enforcement active = active(nowNanos);
+        return active == null ? null : active.permits.issue(nowNanos);
+    }
+
+    /** Takes back the permit of a request that the endpoint is not working on. */
+    public synchronized void cancel(Permit permit) {
+        Enforcement active = enforcement;
+        if (active != null && !permit.abandoned) {
+            active.permits.cancel(permit);
+        }
+    }
+
+    // ---- what requests report
+
+    public void onSent(long nowNanos) {
+        detector(nowNanos).countSent();
+    }
+
+    /** A response head has come. The latency of an error is ignored, because errors are often quick. */
+    public void onResponse(@Nullable Permit permit, long kind, long latencyNanos, boolean success, long nowNanos) {
+        QueueDetector queues = detector(nowNanos);
+        queues.countAnswered();
+        Silence broken = silence.get();
+        if (broken != null) {
+            silence.set(null);
+            if (enforcement == null && broken.requests() > 1 && !queues.delayed(latencyNanos)) {
+                excuseSilence(nowNanos);
+            }
+        }
+        boolean limited = enforcement != null && adjust(permit, kind, latencyNanos, success, nowNanos);
+        if (!limited && success) {
+            Backlog backlog = queues.sample(kind, latencyNanos, nowNanos);
+            if (backlog != null) {
+                onBacklog(backlog, nowNanos);
+            }
+        }
+    }
+
+    /** The client has left, or a timeout has ended the wait, while the endpoint had the whole request. */
+    public void onUnanswered(@Nullable Permit permit, long kind, long waitedNanos, long nowNanos) {
+        boolean late = waitedNanos >= MIN_PATIENCE_NANOS && detector(nowNanos).delayed(waitedNanos);
+        if (enforcement != null) {
+            abandon(permit, late, nowNanos);
+        }
+        if (late && !longPoll(waitedNanos, nowNanos)) {
+            Silence longer = silence.updateAndGet(before -> Silence.plus(before, kind, waitedNanos, nowNanos));
+            if (longer != null && longer.lasts(nowNanos)) {
+                onSilence(longer, nowNanos);
+            }
+        }
+    }
+
+    private synchronized void abandon(@Nullable Permit permit, boolean late, long nowNanos) {
+        Enforcement active = active(nowNanos);
+        if (active == null) {
+            return;
+        }
+        if (permit == null) {
+            active.clientsLeft |= late;
+            return;
+        }
+        permit.abandoned = true;
+        if (late && active.leavesWithoutQueue(permit)) {
+            end(active, nowNanos);
+            excuseSilence(nowNanos);
+        }
+    }
+
+    /** Clients leave although others are served promptly, so their leaving says nothing for a while. */
+    private void excuseSilence(long nowNanos) {
+        excusedNanos = nowNanos;
+        excused = true;
+    }
+
+    private boolean longPoll(long nanos, long nowNanos) {
+        return enforcement == null
+                && nanos > LONG_POLL_NANOS
+                && nanos > 10 * detector(nowNanos).baseNanos();
+    }
+
+    // ---- changes of phase
+
+    private synchronized void onBacklog(Backlog backlog, long nowNanos) {
+        if (!enforced(nowNanos)) {
+            double limit = LimitSearch.limitFor(backlog.perSecond(), backlog.serviceNanos());
+            Enforcement active = enforce(Phase.BACKLOG, limit, backlog.serviceNanos(), backlog.kinds(), nowNanos);
+            active.waitNanos = backlog.waitNanos();
+            active.backlog = backlog;
+        }
+    }
+
+    private synchronized void onSilence(Silence seen, long nowNanos) {
+        Enforcement active = active(nowNanos);
+        if (active == null && excused && nowNanos - excusedNanos < EXCUSED_NANOS) {
+            return;
+        }
+        if (active == null || active.phase == Phase.OVERFLOW || active.phase == Phase.LIMITING) {
+            active = enforce(Phase.SILENT, SILENT_LIMIT, usualNanos(nowNanos), 0, nowNanos);
+            active.waitNanos = seen.patienceNanos();
+            active.patienceNanos = seen.patienceNanos();
+        }
+        active.kinds |= seen.kinds();
+    }
+
+    /** Returns whether the endpoint's own requests are limited. */
+    private synchronized boolean adjust(
+            @Nullable Permit permit, long kind, long latencyNanos, boolean success, long nowNanos) {
+        Enforcement active = active(nowNanos);
+        if (active == null) {
+            return false;
+        }
+        if (success && active.search.queued(latencyNanos)) {
+            active.kinds |= kind;
+        }
+        boolean disproved = success
+                && active.backlog != null
+                && active.backlog.disprovedBy(kind, latencyNanos, nowNanos - active.sinceNanos);
+        if (permit != null && permit.issuedNanos - active.sinceNanos >= 0) {
+            onPermitAnswered(active, permit, latencyNanos, success, nowNanos);
+        } else if (active.phase == Phase.BACKLOG && disproved) {
+            end(active, nowNanos);
+        } else if (active.phase == Phase.SILENT) {
+            active.beginLimiting(nowNanos);
+        }
+        return enforced(nowNanos);
+    }
+
+    private void onPermitAnswered(
+            Enforcement active, Permit permit, long latencyNanos, boolean success, long nowNanos) {
+        boolean telling = active.permits.answer(permit) && success;
+        active.countResponse(success);
+        if (active.phase == Phase.SILENT || (active.phase == Phase.BACKLOG && success)) {
+            active.beginLimiting(nowNanos);
+            active.unlimitedNanos = active.clientsLeft || active.backlog == null ? 0 : latencyNanos;
+        } else if (telling && active.search.add(permit.issuedNanos, latencyNanos, nowNanos)) {
+            if (active.unlimitedNanos > 0 && active.search.stillTakes(active.unlimitedNanos)) {
+                // The limit made no difference: the requests have become slower by nature.
+                end(active, nowNanos);
+                return;
+            }
+            active.unlimitedNanos = 0;
+        }
+        long answered = detector(nowNanos).answered();
+        if (active.phase == Phase.OVERFLOW && !active.search.starting()) {
+            long serviceNanos = Math.max(active.search.baseNanos(), active.search.usualNanos() / 2);
+            double limit = Math.max(
+                    active.search.limit(), LimitSearch.limitFor(active.perSecond(answered, nowNanos), serviceNanos));
+            enforce(Phase.BACKLOG, limit, serviceNanos, active.kinds, nowNanos).waitNanos = latencyNanos;
+        } else if (active.phase != Phase.OVERFLOW && !active.saturated(nowNanos)) {
+            active.beginMeasuring(answered, nowNanos);
+        } else if (active.measuredEnough(nowNanos)) {
+            if (active.phase != Phase.OVERFLOW) {
+                double measured = active.perSecond(answered, nowNanos);
+                saturatedPerSecond = saturatedPerSecond == 0 ? measured : (saturatedPerSecond + measured) / 2;
+            }
+            active.beginMeasuring(answered, nowNanos);
+        }
+    }
+
+    private Enforcement enforce(Phase phase, double limit, long usualNanos, long kinds, long nowNanos) {
+        QueueDetector queues = detector(nowNanos);
+        LimitSearch search = new LimitSearch(limit, queues.baseNanos(), usualNanos, nowNanos);
+        Enforcement next = new Enforcement(phase, search, kinds, queues.answered(), nowNanos);
+        enforcement = next;
+        return next;
+    }
+
+    private void end(Enforcement ended, long nowNanos) {
+        enforcement = null;
+        if (ended.phase != Phase.OVERFLOW) {
+            detector(nowNanos).restart(ended.search.baseNanos());
+            lastLimit = ended.search.starting() ? lastLimit : ended.search.limit();
+        }
+    }
+
+    /** The enforcement after the changes that time alone brings. */
+    private @Nullable Enforcement active(long nowNanos) {
+        Enforcement active = enforcement;
+        if (active != null && active.idle(nowNanos)) {
+            end(active, nowNanos);
+        } else if (active != null
+                && active.phase == Phase.BACKLOG
+                && nowNanos - active.sinceNanos > 2 * active.waitNanos + BACKLOG_MARGIN_NANOS) {
+            active.beginLimiting(nowNanos);
+        }
+        return enforcement;
+    }
+
+    private @Nullable Phase phase(long nowNanos) {
+        if (enforcement == null) {
+            return null;
+        }
+        synchronized (this) {
+            Enforcement active = active(nowNanos);
+            return active == null ? null : active.phase;
+        }
+    }
+
+    private QueueDetector detector(long nowNanos) {
+        QueueDetector known = detector;
+        if (known != null) {
+            return known;
+        }
+        synchronized (this) {
+            if (detector == null) {
+                detector = new QueueDetector(nowNanos);
+            }
+            return detector;
+        }
     }
 }

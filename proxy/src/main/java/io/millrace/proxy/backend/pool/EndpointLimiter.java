@@ -1,30 +1,30 @@
 package io.millrace.proxy.backend.pool;
 
 import io.millrace.healthcheck.pool.Routing.Lane;
+import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.pool.EndpointSlot.State;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.EndpointLimits;
 import io.millrace.proxy.config.Priority;
-import io.millrace.proxy.net.loop.NanoClock;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the slots in use at each endpoint of a pool with {@code limits}, and queues the clients that find none. A freed
- * slot passes straight to the oldest waiter that can use it, so a newcomer never overtakes one.
+ * Counts the slots in use at each endpoint of a pool with {@code limits} or an enforced {@link LearnedLimit}, and queues the clients
+ * that find none. A freed slot passes straight to the first waiter in the {@link WaitQueue} that can use it.
  *
  * <p>It outlives reloads with the pool's name and counts by address, so old and new versions of the pool share the limit.
  *
- * <p>Threading: any thread. Its monitor also guards the shared fields of each {@link EndpointSlot}. Pools without limits
- * never take it on the data path.
+ * <p>Threading: any thread. Its monitor also guards the shared fields of each {@link EndpointSlot}, and is taken before that of a
+ * learned limit. Pools without either limit never take it on the data path.
  */
 @NullMarked
 public final class EndpointLimiter {
@@ -34,19 +34,26 @@ public final class EndpointLimiter {
 
     private static final int NONE_USABLE = -2;
 
-    private static final Comparator<EndpointSlot> OLDEST_FIRST = Comparator.comparingLong(slot -> slot.sequence);
+    /** The size of the queue in a pool without {@code limits}. */
+    private static final int DEFAULT_QUEUE = 10_000;
+
+    /** The least that a request waits before it is shed, and before its leaving says anything about the queue. */
+    private static final long SHORT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long ENGAGED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Only endpoints with a slot in use have an entry. */
     private final Map<InetSocketAddress, Integer> inUse = new HashMap<>();
 
-    /** Waiters that take any endpoint. */
-    private final TreeSet<EndpointSlot> unpinned = new TreeSet<>(OLDEST_FIRST);
+    private final WaitQueue queue = new WaitQueue();
 
-    /** Waiters for one endpoint, such as sticky clients. No set is empty. */
-    private final Map<InetSocketAddress, TreeSet<EndpointSlot>> pinned = new HashMap<>();
+    private volatile boolean engaged;
+    private long engagedNanos;
+
+    /** The time of the call that holds the monitor. */
+    private long nowNanos;
 
     private @Nullable Pool current;
-    private int waiting;
     private long enqueued;
     private final long[] shed = new long[Priority.values().length];
     private long spilled;
@@ -63,7 +70,7 @@ public final class EndpointLimiter {
 
     /** How many wait now. */
     public synchronized int waiting() {
-        return waiting;
+        return queue.size();
     }
 
     /** How many requests and connections have had to wait. */
@@ -75,44 +82,53 @@ public final class EndpointLimiter {
         return current;
     }
 
+    /** Whether an endpoint has had a learned limit lately, so that HTTP requests need a slot. It takes no lock. */
+    public boolean engaged() {
+        return engaged;
+    }
+
+    synchronized void engage(long atNanos) {
+        engagedNanos = atNanos;
+        engaged = true;
+    }
+
     /** The active version of the pool, or its routing, has changed: serves or redirects the waiters accordingly. */
-    public synchronized void follow(Pool pool) {
+    public synchronized void follow(Pool pool, long atNanos) {
         current = pool;
-        List<InetSocketAddress> addresses = List.copyOf(pinned.keySet());
-        for (TreeSet<EndpointSlot> waiters : List.copyOf(pinned.values())) {
-            for (EndpointSlot slot : List.copyOf(waiters)) {
-                if (!pool.keeps(Objects.requireNonNull(slot.pinnedTo))) {
-                    wake(slot, null);
-                }
+        nowNanos = atNanos;
+        for (EndpointSlot slot : queue.allPinned()) {
+            if (!pool.keeps(Objects.requireNonNull(slot.pinnedTo))) {
+                wake(slot, null);
             }
         }
-        addresses.forEach(address -> servePinned(address, oldestUnpinned()));
+        List<InetSocketAddress> addresses = queue.retainAwaited();
+        addresses.forEach(address -> servePinned(address, true));
         serveUnpinned();
-        addresses.forEach(address -> servePinned(address, Long.MAX_VALUE));
+        addresses.forEach(address -> servePinned(address, false));
     }
 
     /** Takes a slot at {@code preferred}, or else at another endpoint with room. Returns null if the client must wait. */
     synchronized @Nullable Endpoint acquireAny(EndpointSlot slot, Pool pool, Endpoint preferred) {
-        adoptFirst(pool);
-        // A connect backoff ends without an event, and the room that this makes belongs to those who wait.
-        serveUnpinned();
-        if (hasRoom(preferred.address())) {
+        arrive(slot, pool, preferred);
+        if (hasRoom(slot, preferred)) {
             return hold(slot, preferred);
         }
-        int place = findFree(pool, slot.tried);
+        int place = findFree(pool, slot);
         if (place >= 0) {
             return hold(slot, pool.endpoints().get(place));
         }
         enqueue(slot, place == ALL_FULL ? null : preferred);
-        // The caller's version of the pool may lack an endpoint that a reload has just added.
-        serveUnpinned();
+        if (pool != current) {
+            // The caller's version of the pool may lack an endpoint that a reload has just added.
+            serveUnpinned();
+        }
         return null;
     }
 
     /** Takes a slot at {@code endpoint} and no other. Returns false if the client must wait. */
     synchronized boolean acquire(EndpointSlot slot, Pool pool, Endpoint endpoint) {
-        adoptFirst(pool);
-        if (!hasRoom(endpoint.address())) {
+        arrive(slot, pool, endpoint);
+        if (!hasRoom(slot, endpoint)) {
             enqueue(slot, endpoint);
             return false;
         }
@@ -122,14 +138,25 @@ public final class EndpointLimiter {
 
     /** Takes a slot even above the limit, for a connection that is already open. */
     synchronized void occupy(EndpointSlot slot, Pool pool, Endpoint endpoint) {
-        adoptFirst(pool);
+        arrive(slot, pool, endpoint);
         hold(slot, endpoint);
+    }
+
+    /** The response head has ended the permit of {@code slot}. */
+    synchronized void onResponse(EndpointSlot slot) {
+        nowNanos = slot.nowNanos();
+        slot.permit = null;
+        serve(Objects.requireNonNull(slot.held));
     }
 
     /** Gives up the slot or the place in the queue, whichever {@code slot} has. */
     synchronized void release(EndpointSlot slot) {
+        nowNanos = slot.nowNanos();
         if (slot.state == State.QUEUED) {
-            dequeue(slot);
+            queue.remove(slot);
+            if (slot.waitedNanos(nowNanos) >= SHORT_WAIT_NANOS) {
+                queue.lineOf(slot).countLost();
+            }
         }
         Endpoint held = slot.held;
         slot.held = null;
@@ -137,20 +164,28 @@ public final class EndpointLimiter {
         if (held == null) {
             return;
         }
-        InetSocketAddress address = held.address();
-        inUse.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
-        if (waiting > 0) {
-            servePinned(address, oldestUnpinned());
-            serveUnpinned();
-            servePinned(address, Long.MAX_VALUE);
+        if (slot.permit != null) {
+            held.learnedLimit().cancel(slot.permit);
+            slot.permit = null;
         }
+        inUse.computeIfPresent(held.address(), (key, count) -> count == 1 ? null : count - 1);
+        serve(held);
     }
 
-    /** Ends a wait that has lasted too long. Returns false if {@code slot} has been woken in the meantime. */
-    synchronized boolean tryExpire(EndpointSlot slot) {
-        if (slot.state != State.QUEUED) {
+    /** Ends a wait that has timed out, or that is in vain because its line stands. Returns false if it goes on or has ended. */
+    synchronized boolean tryExpire(EndpointSlot slot, boolean timedOut) {
+        nowNanos = slot.nowNanos();
+        if (slot.state == State.QUEUED && controlled(slot)) {
+            serve(slot.preferred());
+            // A limit does not apply to all waiters alike, so this one may be free to go while the first is not.
+            if (slot.state == State.QUEUED && current().keeps(slot.preferred()) && hasRoom(slot, slot.preferred())) {
+                wake(slot, slot.preferred());
+            }
+        }
+        if (slot.state != State.QUEUED || !(timedOut || waitsInVain(slot))) {
             return false;
         }
+        countShed(slot);
         release(slot);
         return true;
     }
@@ -164,124 +199,190 @@ public final class EndpointLimiter {
         return true;
     }
 
-    private void adoptFirst(Pool pool) {
+    private void arrive(EndpointSlot slot, Pool pool, Endpoint preferred) {
+        nowNanos = slot.nowNanos();
+        slot.preferred = preferred;
         if (current == null) {
             current = pool;
         }
+        if (engaged && queue.size() == 0 && nowNanos - engagedNanos > ENGAGED_NANOS) {
+            engaged = false;
+        }
+        // A connect backoff or a permit ends without an event, and the room that this makes belongs to those who wait.
+        serve(preferred);
     }
 
     private Pool current() {
         return Objects.requireNonNull(current);
     }
 
+    // ---- room
+
+    private boolean controlled(EndpointSlot slot) {
+        return slot.isRequest() && current().controlsOverload();
+    }
+
     private int inUse(InetSocketAddress address) {
         return inUse.getOrDefault(address, 0);
     }
 
-    private boolean hasRoom(InetSocketAddress address) {
+    private boolean hasRoom(EndpointSlot slot, Endpoint endpoint) {
         EndpointLimits limits = current().config().connections().limits();
-        return limits == null || inUse(address) < limits.perEndpoint();
+        return (limits == null || inUse(endpoint.address()) < limits.perEndpoint())
+                && (!needsPermit(slot, endpoint) || endpoint.learnedLimit().hasRoom(nowNanos));
+    }
+
+    private boolean needsPermit(EndpointSlot slot, Endpoint endpoint) {
+        return controlled(slot)
+                && (overflows(slot, endpoint)
+                        || endpoint.learnedLimit().applies(slot.kind, slot.waitedNanos(nowNanos), nowNanos));
+    }
+
+    private boolean overflows(EndpointSlot slot, Endpoint to) {
+        return !to.equals(slot.preferred) && slot.preferred().learnedLimit().enforced(nowNanos);
     }
 
     private Endpoint hold(EndpointSlot slot, Endpoint endpoint) {
         inUse.merge(endpoint.address(), 1, Integer::sum);
         slot.held = endpoint;
+        if (needsPermit(slot, endpoint)) {
+            endpoint.learnedLimit().limitOverflowFrom(slot.preferred().learnedLimit(), nowNanos);
+            slot.permit = endpoint.learnedLimit().issue(nowNanos);
+        }
         return endpoint;
     }
 
     /**
-     * The place of the least loaded endpoint with room. A spare tier counts only if no endpoint before it is usable: being
-     * full is no reason to fail over.
+     * The place of the least loaded endpoint with room. A spare tier counts only if no endpoint before it is usable, or with
+     * {@code spill}. A tier that waits for its failback gets no spill.
      */
-    private int findFree(Pool pool, @Nullable List<Endpoint> tried) {
+    private int findFree(Pool pool, EndpointSlot slot) {
         Lanes lanes = pool.lanes();
-        boolean inFileOrder = pool.config().balance() == Balance.FIRST_AVAILABLE;
-        long nowNanos = NanoClock.now();
-        int best = NONE_USABLE;
-        double bestLoad = Double.MAX_VALUE;
+        int fullTier = Integer.MAX_VALUE;
         for (int index = 0; index < lanes.count(); index++) {
             Lane lane = lanes.lane(index);
-            if (best >= 0 || (best == ALL_FULL && lane.share() == 0)) {
-                break;
+            boolean spills = fullTier != Integer.MAX_VALUE && lane.share() == 0;
+            if (spills && !(slot.isRequest() && pool.spills() && lane.tier() >= fullTier)) {
+                continue;
             }
-            for (int i = 0; i < lane.members().length; i++) {
-                Endpoint endpoint = pool.endpoints().get(lane.members()[i]);
-                if (endpoint.passOver().passedOver(nowNanos) || (tried != null && tried.contains(endpoint))) {
-                    continue;
-                }
-                double load = inFileOrder ? i : (inUse(endpoint.address()) + 1.0) / lane.weights()[i];
-                if (!hasRoom(endpoint.address())) {
-                    best = Math.max(best, ALL_FULL);
-                } else if (load < bestLoad) {
-                    best = lane.members()[i];
-                    bestLoad = load;
-                }
+            int place = findFree(pool, lane, slot);
+            if (place >= 0) {
+                spilled += spills ? 1 : 0;
+                return place;
+            }
+            if (place == ALL_FULL) {
+                fullTier = Math.min(fullTier, lane.tier());
+            }
+        }
+        return fullTier == Integer.MAX_VALUE ? NONE_USABLE : ALL_FULL;
+    }
+
+    private int findFree(Pool pool, Lane lane, EndpointSlot slot) {
+        boolean inFileOrder = pool.config().balance() == Balance.FIRST_AVAILABLE;
+        int best = NONE_USABLE;
+        double bestLoad = Double.MAX_VALUE;
+        for (int i = 0; i < lane.members().length; i++) {
+            Endpoint endpoint = pool.endpoints().get(lane.members()[i]);
+            if (endpoint.passOver().passedOver(nowNanos) || (slot.tried != null && slot.tried.contains(endpoint))) {
+                continue;
+            }
+            double load = inFileOrder ? i : (inUse(endpoint.address()) + 1.0) / lane.weights()[i];
+            if (!hasRoom(slot, endpoint)) {
+                best = Math.max(best, ALL_FULL);
+            } else if (load < bestLoad) {
+                best = lane.members()[i];
+                bestLoad = load;
             }
         }
         return best;
     }
 
-    private long oldestUnpinned() {
-        return unpinned.isEmpty() ? Long.MAX_VALUE : unpinned.first().sequence;
+    // ---- the queue
+
+    private void serve(Endpoint freed) {
+        if (queue.size() > 0) {
+            servePinned(freed.address(), true);
+            serveUnpinned();
+            servePinned(freed.address(), false);
+        }
     }
 
-    private void servePinned(InetSocketAddress address, long olderThan) {
-        TreeSet<EndpointSlot> waiters = pinned.get(address);
-        while (waiters != null && !waiters.isEmpty() && waiters.first().sequence < olderThan && hasRoom(address)) {
-            wake(waiters.first(), waiters.first().pinnedTo);
+    private void servePinned(InetSocketAddress address, boolean yieldToUnpinned) {
+        EndpointSlot slot = queue.firstFor(address);
+        while (slot != null && (!yieldToUnpinned || queue.precedesUnpinned(slot)) && hasRoom(slot, slot.preferred())) {
+            wake(slot, slot.pinnedTo);
+            slot = queue.firstFor(address);
         }
     }
 
     /* A waiter for which nothing is usable is woken without a slot: it fails, or waits for a restart, as any client does. */
     private void serveUnpinned() {
-        EndpointSlot slot = unpinned.isEmpty() ? null : unpinned.first();
-        while (slot != null) {
-            int place = current().limited() ? findFree(current(), slot.tried) : NONE_USABLE;
-            if (place != ALL_FULL) {
-                wake(slot, place >= 0 ? current().endpoints().get(place) : null);
-            } else if (slot.tried == null) {
-                return;
+        for (WaitingLine line : queue.unpinned()) {
+            for (EndpointSlot slot = line.first(); slot != null; slot = line.after(slot)) {
+                int place = current().limited() || controlled(slot) ? findFree(current(), slot) : NONE_USABLE;
+                if (place != ALL_FULL) {
+                    wake(slot, place >= 0 ? current().endpoints().get(place) : null);
+                } else if (slot.tried == null) {
+                    return;
+                }
             }
-            slot = unpinned.higher(slot);
         }
     }
 
     /* A client that returns to the queue after a failed attempt keeps its sequence number, and so its place. */
     private void enqueue(EndpointSlot slot, @Nullable Endpoint pinnedTo) {
         EndpointLimits limits = current().config().connections().limits();
-        if (limits == null || !slot.mayWait() || waiting >= limits.queue()) {
+        slot.pinnedTo = pinnedTo;
+        boolean full = queue.size() >= (limits == null ? DEFAULT_QUEUE : limits.queue());
+        if (!slot.mayWait() || (full && !tryDisplace(slot))) {
             slot.rejected = true;
+            countShed(slot);
             return;
         }
         if (slot.sequence == 0) {
             slot.sequence = ++enqueued;
         }
-        waiting++;
         slot.state = State.QUEUED;
-        slot.pinnedTo = pinnedTo;
-        if (pinnedTo == null) {
-            unpinned.add(slot);
-        } else {
-            pinned.computeIfAbsent(pinnedTo.address(), address -> new TreeSet<>(OLDEST_FIRST))
-                    .add(slot);
-        }
-        slot.onEnqueued(limits.queueTimeout().toNanos());
+        queue.add(slot, nowNanos);
+        Duration timeout = limits == null ? current().timeouts().responseHead() : limits.queueTimeout();
+        slot.onEnqueued(timeout.toNanos());
     }
 
-    private void dequeue(EndpointSlot slot) {
-        waiting--;
-        if (slot.pinnedTo == null) {
-            unpinned.remove(slot);
-        } else {
-            pinned.computeIfPresent(slot.pinnedTo.address(), (address, waiters) -> {
-                waiters.remove(slot);
-                return waiters.isEmpty() ? null : waiters;
-            });
+    private boolean tryDisplace(EndpointSlot newcomer) {
+        if (!controlled(newcomer)) {
+            return false;
+        }
+        EndpointSlot displaced = queue.displacedBy(newcomer);
+        queue.lineOf(displaced == null ? newcomer : displaced).countLost();
+        if (displaced != null) {
+            displaced.displaced = true;
+            countShed(displaced);
+            wake(displaced, null);
+        }
+        return displaced != null;
+    }
+
+    private boolean waitsInVain(EndpointSlot slot) {
+        if (!controlled(slot)) {
+            return false;
+        }
+        LearnedLimit limit = slot.preferred().learnedLimit();
+        long usualNanos = limit.usualNanos(nowNanos);
+        WaitingLine line = queue.lineOf(slot);
+        line.review(usualNanos, limit.provisional(nowNanos), nowNanos);
+        return line.standing()
+                && !limit.unproven(nowNanos)
+                && slot.waitedNanos(nowNanos) >= Math.max(SHORT_WAIT_NANOS, usualNanos);
+    }
+
+    private void countShed(EndpointSlot slot) {
+        if (controlled(slot) && slot.mayWait()) {
+            shed[slot.priority.ordinal()]++;
         }
     }
 
     private void wake(EndpointSlot slot, @Nullable Endpoint granted) {
-        dequeue(slot);
+        queue.remove(slot);
         if (granted != null) {
             hold(slot, granted);
         }

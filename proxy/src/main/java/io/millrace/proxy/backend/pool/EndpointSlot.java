@@ -1,16 +1,19 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.proxy.backend.overload.Permit;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's or connection's share of a pool with {@code limits}: a slot at an endpoint, or a place in the queue.
+ * One request's or connection's share of a pool with a limit: a slot at an endpoint, or a place in the queue.
  *
  * <p>Threading: its worker. While it waits, the {@link EndpointLimiter} changes it from any thread under its monitor.
  */
@@ -25,6 +28,7 @@ public final class EndpointSlot extends Deadline {
         /** The client is to {@link EndpointSlot#pick} again in {@code pool}, which a reload may have replaced. */
         void onPickAgain(Pool pool);
 
+        /** The wait has timed out, or the client has been shed. */
         void onQueueTimeout();
     }
 
@@ -34,6 +38,16 @@ public final class EndpointSlot extends Deadline {
         QUEUED,
         WOKEN
     }
+
+    /** With {@code overload}, the bounds of the time after which a waiter checks whether it is to be shed. */
+    private static final long MIN_REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long MAX_REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    final Priority priority;
+
+    /** One of the {@code RequestKinds} for an HTTP request in a pool with {@code overload}, else 0. */
+    final long kind;
 
     private final Worker worker;
     private final EndpointLimiter limiter;
@@ -56,6 +70,17 @@ public final class EndpointSlot extends Deadline {
 
     boolean rejected;
 
+    /** Whether it was woken because another client got its place in a full queue. */
+    boolean displaced;
+
+    /** The endpoint that the balancer or the sticky session chose. */
+    @Nullable
+    Endpoint preferred;
+
+    /** Its part of the learned limit of {@link #held}. */
+    @Nullable
+    Permit permit;
+
     /** The worker's own view of {@link #state}: whether one of the {@link Waiter} calls is still to come. */
     private boolean waiting;
 
@@ -64,8 +89,16 @@ public final class EndpointSlot extends Deadline {
 
     private long waitBeganNanos;
     private long waitedNanos;
+    private long timeoutNanos;
 
     public EndpointSlot(Worker worker, Pool pool, @Nullable Waiter waiter) {
+        this(worker, pool, waiter, Priority.NORMAL, 0);
+    }
+
+    /** A slot to which {@code overload} applies. */
+    public EndpointSlot(Worker worker, Pool pool, @Nullable Waiter waiter, Priority priority, long kind) {
+        this.priority = priority;
+        this.kind = kind;
         this.worker = worker;
         this.limiter = pool.counters().limiter();
         this.waiter = waiter;
@@ -129,6 +162,28 @@ public final class EndpointSlot extends Deadline {
         return waiting || rejected;
     }
 
+    boolean isRequest() {
+        return kind != 0;
+    }
+
+    Endpoint preferred() {
+        return Objects.requireNonNull(preferred);
+    }
+
+    long nowNanos() {
+        return worker.nowNanos();
+    }
+
+    long waitedNanos(long nowNanos) {
+        return waitedNanos + (state == State.QUEUED ? nowNanos - waitBeganNanos : 0);
+    }
+
+    void onResponse() {
+        if (permit != null) {
+            limiter.onResponse(this);
+        }
+    }
+
     boolean mayWait() {
         return waiter != null;
     }
@@ -149,10 +204,17 @@ public final class EndpointSlot extends Deadline {
     }
 
     /** Called within a pick. The timeout covers all waits of the client together. */
-    void onEnqueued(long timeoutNanos) {
+    void onEnqueued(long queueTimeoutNanos) {
+        timeoutNanos = queueTimeoutNanos;
         waiting = true;
         waitBeganNanos = worker.nowNanos();
-        worker.setDeadline(this, Math.max(0, timeoutNanos - waitedNanos));
+        arm(waitedNanos);
+    }
+
+    private void arm(long totalWaitNanos) {
+        long leftNanos = Math.max(0, timeoutNanos - totalWaitNanos);
+        long reviewNanos = Math.max(MIN_REVIEW_NANOS, Math.min(totalWaitNanos / 2, MAX_REVIEW_NANOS));
+        worker.setDeadline(this, isRequest() ? Math.min(leftNanos, reviewNanos) : leftNanos);
     }
 
     /** Threading: any thread. */
@@ -167,6 +229,10 @@ public final class EndpointSlot extends Deadline {
         worker.cancelDeadline(this);
         waiting = false;
         waitedNanos += worker.nowNanos() - waitBeganNanos;
+        if (displaced) {
+            Objects.requireNonNull(waiter).onQueueTimeout();
+            return;
+        }
         if (held != null && pinnedTo != null) {
             Objects.requireNonNull(waiter).onSlot(held);
             return;
@@ -177,9 +243,12 @@ public final class EndpointSlot extends Deadline {
 
     @Override
     protected void onDeadline() {
-        if (limiter.tryExpire(this)) {
+        long totalWaitNanos = waitedNanos + worker.nowNanos() - waitBeganNanos;
+        if (limiter.tryExpire(this, !isRequest() || totalWaitNanos >= timeoutNanos)) {
             waiting = false;
             Objects.requireNonNull(waiter).onQueueTimeout();
+        } else {
+            arm(totalWaitNanos);
         }
     }
 }

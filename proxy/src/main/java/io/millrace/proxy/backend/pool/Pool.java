@@ -89,7 +89,7 @@ public final class Pool {
         }
         this.pickerOfWorker = new Picker[workers];
         this.loadOfWorker = new Load[workers];
-        this.picking = config.connections().limits() == null ? null : new EndpointSlot[workers];
+        this.picking = limited() || controlsOverload() ? new EndpointSlot[workers] : null;
         SplittableRandom seeds = new SplittableRandom(seed);
         for (int worker = 0; worker < workers; worker++) {
             Activity activity = new Activity(this.endpoints, worker, workers, algorithm.estimatesLatency());
@@ -190,9 +190,10 @@ public final class Pool {
         if (picked < 0) {
             return null;
         }
-        // A hash names one endpoint, which the client waits for as a sticky one does.
-        if (picking != null && picking[worker.index()] != null && !algorithm.hashes()) {
-            Endpoint assigned = picking[worker.index()].assign(this, endpoints[picked]);
+        // A hash names one endpoint, which the client waits for as a sticky one does, unless the pool spills.
+        EndpointSlot slot = picking == null ? null : picking[worker.index()];
+        if (slot != null && (!algorithm.hashes() || (slot.isRequest() && spills()))) {
+            Endpoint assigned = slot.assign(this, endpoints[picked]);
             if (assigned == null) {
                 return null;
             }
@@ -204,7 +205,16 @@ public final class Pool {
 
     /** Whether requests and connections need an {@link EndpointSlot}. */
     public boolean limited() {
-        return picking != null;
+        return config.connections().limits() != null;
+    }
+
+    /** Whether it has {@code overload}. */
+    public boolean controlsOverload() {
+        return config.connections().overload() != null;
+    }
+
+    boolean spills() {
+        return controlsOverload() && config.connections().overload().spill();
     }
 
     /** Makes the worker's picks take their slot through {@code slot}, until it is set to null. */

@@ -69,7 +69,7 @@ public final class Worker {
         this.random = new SplittableRandom(seed);
         this.idleUpstreams = new Allowance(idleUpstreams);
         this.reports = reports;
-        this.coarseNanos = NanoClock.now();
+        this.coarseNanos = clock.getAsLong();
         this.memory = new WorkerMemory(budget, connections, loop, NanoClock::now);
         memory.add(spareBuffers);
         this.deadlines = new DeadlineWheel(ranNanos, TICK_NANOS, WHEEL_SLOTS);
@@ -80,8 +80,8 @@ public final class Worker {
      * Deadlines run on the loop's own time, which leaves out its stalls (a pause of the collector, a stopped process): what
      * was set in a turn that began before a stall must not be due at the end of it, before anybody could answer.
      */
-    private void tick() {
-        long nowNanos = NanoClock.now();
+    void tick() {
+        long nowNanos = clock.getAsLong();
         reports.timed(lag, Phase.TOTAL, Math.max(0, nowNanos - coarseNanos - TICK_NANOS));
         ranNanos += Math.min(nowNanos - coarseNanos, LONGEST_STEP_NANOS);
         coarseNanos = nowNanos;

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.KeyRule;
+import io.millrace.proxy.backend.pool.LoadReporter;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Footprint;
@@ -43,6 +44,7 @@ public final class BackendCall {
 
     final Worker worker;
     final Passage passage = new Passage();
+    final LoadReporter load = new LoadReporter();
     final SentBody sentBody = new SentBody(this);
     final Bond bond;
     final RequestSampling sampling;
@@ -228,6 +230,7 @@ public final class BackendCall {
         if (downstream.requestComplete()) {
             sampling.onSent();
         }
+        load.onConnected(passage.sentNanos());
         taken.begin(this);
         if (sentBody.begun()) {
             sentBody.repeat(taken, worker.allocator());
@@ -265,6 +268,7 @@ public final class BackendCall {
 
     /** Cancels the connection before a retry. */
     void leaveUpstream() {
+        endAttempt();
         recorder.leftEndpoint();
         upstream().cancel();
         upstream = null;
@@ -386,8 +390,17 @@ public final class BackendCall {
             recorder.affinity(bond.outcomeOrNull());
         }
         passage.end();
+        endAttempt();
         bond.end();
         search.releaseSlot();
+    }
+
+    private void endAttempt() {
+        if (awaitsHead()) {
+            load.onUnanswered(passage.sentNanos(), worker.nowNanos());
+        } else {
+            load.end();
+        }
     }
 
     /** Gives up the search and the connection, which {@code reuse} keeps for the next request. Harmless when idle. */

@@ -128,7 +128,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     /** Finds a connection to the endpoint that the search has picked. */
     void goTo(Endpoint endpoint, long nowNanos) {
         target = endpoint;
-        call.passage.begin(endpoint.traffic(), worker.index(), nowNanos);
+        search.beginAttempt(endpoint, nowNanos);
         boolean anyVersion = !wantsHttp1(endpoint, nowNanos);
         if (anyVersion
                 && pool().mayShare()

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.proxy.backend.overload.RequestKinds;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.ConnectRetry;
 import io.millrace.proxy.backend.pool.EndpointSlot;
@@ -9,7 +10,9 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.ConnectFailure;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.PoolTimeouts;
+import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -49,6 +52,9 @@ final class Search implements EndpointSlot.Waiter {
     private long key;
     private List<Endpoint> tried;
     private int retryEpoch;
+
+    /** One of the {@link RequestKinds}; 0 in a pool without {@code overload}. */
+    private long kind;
 
     /** The endpoint whose connection was lost last, to be connected to once more when there is no other; null when it was. */
     private Endpoint lost;
@@ -90,6 +96,10 @@ final class Search implements EndpointSlot.Waiter {
      */
     void begin(Pool searched, long hashKey, long nowNanos) {
         usePool(searched, hashKey);
+        RequestHead head = exchange.head();
+        kind = searched.controlsOverload()
+                ? RequestKinds.of(owner.request.plan().label(), head.bytes(), head.pathStart(), head.pathEnd())
+                : 0;
         tried = null;
         lost = null;
         stayed = false;
@@ -122,14 +132,14 @@ final class Search implements EndpointSlot.Waiter {
             own.closeIdle();
             return false;
         }
-        if (pool.limited() && !slot().tryAcquire(pool, own.endpoint())) {
+        if (limited() && !slot().tryAcquire(pool, own.endpoint())) {
             if (!own.tryKeep()) {
                 own.closeIdle();
             }
             awaitSlot(true);
             return true;
         }
-        passage.begin(own.endpoint().traffic(), worker.index(), nowNanos);
+        beginAttempt(own.endpoint(), nowNanos);
         finder.sendOver(own.connection());
         return true;
     }
@@ -164,7 +174,7 @@ final class Search implements EndpointSlot.Waiter {
     /** Begins once more for the same exchange, at {@code endpoint} and over HTTP/1.1. */
     void againOverHttp1(Endpoint endpoint) {
         begunNanos = worker.nowNanos();
-        passage.begin(endpoint.traffic(), worker.index(), begunNanos);
+        beginAttempt(endpoint, begunNanos);
         finder.goAlone(endpoint, begunNanos, false);
     }
 
@@ -264,8 +274,7 @@ final class Search implements EndpointSlot.Waiter {
             tried = null;
         }
         boolean awaitsChecks = pool.awaitsChecks();
-        Endpoint endpoint =
-                pool.limited() ? slot().pick(pool, tried, () -> pickOrNull(nowNanos)) : pickOrNull(nowNanos);
+        Endpoint endpoint = limited() ? slot().pick(pool, tried, () -> pickOrNull(nowNanos)) : pickOrNull(nowNanos);
         if (slotBlocked()) {
             awaitSlot(false);
             return;
@@ -327,9 +336,26 @@ final class Search implements EndpointSlot.Waiter {
 
     // ---- endpoint limits
 
+    private boolean limited() {
+        return pool.limited()
+                || (pool.controlsOverload()
+                        && (slot != null || pool.counters().limiter().engaged()));
+    }
+
+    /** An attempt at {@code endpoint} begins. */
+    void beginAttempt(Endpoint endpoint, long nowNanos) {
+        passage.begin(endpoint.traffic(), worker.index(), nowNanos);
+        if (kind != 0) {
+            exchange.load.begin(pool, endpoint, slot, kind, nowNanos);
+        }
+    }
+
     private EndpointSlot slot() {
         if (slot == null) {
-            slot = new EndpointSlot(worker, pool, exchange.queues() ? this : null);
+            Priority priority = kind == 0
+                    ? Priority.NORMAL
+                    : owner.request.plan().forwarding().priority();
+            slot = new EndpointSlot(worker, pool, exchange.queues() ? this : null, priority, kind);
         }
         return slot;
     }
@@ -343,7 +369,7 @@ final class Search implements EndpointSlot.Waiter {
         privateQueued = forPrivate;
         queued = true;
         if (!slot.waiting()) {
-            exchange.fail(Failure.QUEUE_FULL);
+            exchange.fail(kind == 0 ? Failure.QUEUE_FULL : Failure.OVERLOADED);
         } else {
             // The slot has the queue's deadline. This replaces a previous attempt's with that of the whole request.
             owner.arm(PoolTimeouts.NEVER.toNanos());
@@ -379,7 +405,7 @@ final class Search implements EndpointSlot.Waiter {
 
     @Override
     public void onQueueTimeout() {
-        exchange.fail(Failure.QUEUE_TIMEOUT);
+        exchange.fail(kind == 0 ? Failure.QUEUE_TIMEOUT : Failure.OVERLOADED);
     }
 
     /** The request, or the tunnel that it became, is over. */

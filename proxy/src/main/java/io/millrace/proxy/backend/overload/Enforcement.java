@@ -1,0 +1,131 @@
+package io.millrace.proxy.backend.overload;
+
+import io.millrace.proxy.backend.overload.QueueDetector.Backlog;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One period in which an endpoint has a limit.
+ *
+ * <p>Threading: under the monitor of its {@link LearnedLimit}.
+ */
+@NullMarked
+final class Enforcement {
+
+    enum Phase {
+        /** The endpoint shows no queue, and only the requests that a full endpoint passes to it are limited. */
+        OVERFLOW,
+        /** The endpoint works off what it got before the limit, so latencies say nothing about the limit yet. */
+        BACKLOG,
+        /** All clients leave unanswered. */
+        SILENT,
+        LIMITING
+    }
+
+    private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_MEASURING_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** After so many errors in a row, errors raise the limit: nothing else would. */
+    private static final int MANY_ERRORS = 16;
+
+    final LimitSearch search;
+    final Permits permits;
+    final long sinceNanos;
+
+    Phase phase;
+
+    /** The {@link RequestKinds} that are limited. */
+    long kinds;
+
+    /** In {@code BACKLOG} and {@code SILENT}, how long a request is expected to stay. */
+    long waitNanos;
+
+    /** What called for the limit, if that was a growing queue. */
+    @Nullable
+    Backlog backlog;
+
+    /** The latency when the limit took hold; 0 once the first round has been compared with it. */
+    long unlimitedNanos;
+
+    boolean clientsLeft;
+
+    /** The patience of the clients whose leaving called for the limit; 0 if something else did. */
+    long patienceNanos;
+
+    private long limitingSinceNanos;
+    private int leftWithoutQueue;
+
+    private long reachedNanos;
+    private int errors;
+    private long measuredSinceNanos;
+    private long answeredBefore;
+
+    Enforcement(Phase phase, LimitSearch search, long kinds, long answered, long nowNanos) {
+        this.phase = phase;
+        this.search = search;
+        this.kinds = kinds;
+        this.permits = new Permits(nowNanos);
+        this.sinceNanos = nowNanos;
+        this.reachedNanos = nowNanos;
+        beginMeasuring(answered, nowNanos);
+    }
+
+    boolean hasRoom(long nowNanos) {
+        if (permits.count(Math.max(waitNanos, search.usualNanos()), nowNanos) < search.permits()) {
+            return true;
+        }
+        reachedNanos = nowNanos;
+        search.onReached();
+        return false;
+    }
+
+    boolean unproven() {
+        return patienceNanos > 0 && search.starting();
+    }
+
+    /** Counts a client that has left. Returns whether clients keep leaving although the endpoint responds again. */
+    boolean leavesWithoutQueue(Permit permit) {
+        return unproven()
+                && phase == Phase.LIMITING
+                && permit.issuedNanos - limitingSinceNanos >= 0
+                && ++leftWithoutQueue > search.limit();
+    }
+
+    boolean idle(long nowNanos) {
+        return nowNanos - reachedNanos > Math.max(MIN_IDLE_NANOS, 10 * search.usualNanos());
+    }
+
+    boolean saturated(long nowNanos) {
+        return phase == Phase.LIMITING
+                && !search.starting()
+                && nowNanos - reachedNanos < 2 * search.usualNanos() + MIN_MEASURING_NANOS / 10;
+    }
+
+    void beginLimiting(long nowNanos) {
+        phase = Phase.LIMITING;
+        waitNanos = 0;
+        limitingSinceNanos = nowNanos;
+        search.beginRound(nowNanos);
+    }
+
+    void countResponse(boolean success) {
+        errors = success ? 0 : Math.min(errors + 1, MANY_ERRORS);
+        if (errors == MANY_ERRORS) {
+            search.raiseByOne();
+        }
+    }
+
+    void beginMeasuring(long answered, long nowNanos) {
+        answeredBefore = answered;
+        measuredSinceNanos = nowNanos;
+    }
+
+    boolean measuredEnough(long nowNanos) {
+        return nowNanos - measuredSinceNanos > Math.max(MIN_MEASURING_NANOS, 10 * search.usualNanos());
+    }
+
+    double perSecond(long answered, long nowNanos) {
+        return (answered - answeredBefore) * 1e9 / Math.max(1, nowNanos - measuredSinceNanos);
+    }
+}

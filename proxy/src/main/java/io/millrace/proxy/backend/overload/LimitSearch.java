@@ -1,0 +1,207 @@
+package io.millrace.proxy.backend.overload;
+
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Moves a concurrency limit so that the endpoint keeps a short queue: enough to keep its workers busy. Like TCP Vegas, it compares
+ * the latency of each round of requests with a base latency. A higher limit aims at a shorter delay, so the nodes in front of one
+ * endpoint settle at equal limits.
+ *
+ * <p>A <i>probe</i> halves the limit for one round. It lowers a base that had a queue in it. The base rises only when the limit has
+ * been falling and a probe does not lower the latency, so it cannot drift upward.
+ *
+ * <p>Threading: under the monitor of its {@link LearnedLimit}.
+ */
+@NullMarked
+final class LimitSearch {
+
+    private static final int MAX_LIMIT = 1_000_000;
+    private static final int MIN_SAMPLES = 4;
+    private static final int ENOUGH_SAMPLES = 12;
+    private static final int ROUNDS_PER_PROBE = 30;
+
+    /** What schedulers and collectors add to a latency. It keeps the target delay of a quick service above the noise. */
+    private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+
+    /** A latency that falls to no less than this part has not changed. */
+    private static final double UNCHANGED = 0.92;
+
+    /** A limit that falls to this part of its peak calls for a probe. */
+    private static final double FALLEN = 0.7;
+
+    private enum Probe {
+        NONE,
+        ROUTINE,
+        AFTER_FALL
+    }
+
+    private final Latencies round = new Latencies(64);
+    private long roundStartNanos;
+    private boolean reached;
+    private int roundsToProbe = ROUNDS_PER_PROBE / 3;
+    private Probe probe = Probe.NONE;
+
+    private double limit;
+    private double peak;
+    private long baseNanos;
+    private long lowestBaseNanos = Long.MAX_VALUE;
+    private int futileProbes;
+    private long quickNanos;
+    private long usualNanos;
+    private boolean starting = true;
+
+    LimitSearch(double limit, long baseNanos, long usualNanos, long nowNanos) {
+        this.baseNanos = baseNanos;
+        this.usualNanos = usualNanos;
+        setLimit(limit);
+        beginRound(nowNanos);
+    }
+
+    /** The limit for an endpoint that is saturated at this rate. */
+    static double limitFor(double perSecond, long serviceNanos) {
+        double working = perSecond * serviceNanos / 1e9;
+        return working
+                + perSecond * targetDelayNanos(serviceNanos, perSecond * (serviceNanos + JITTER_NANOS) / 1e9) / 1e9;
+    }
+
+    private static double targetDelayNanos(long serviceNanos, double limit) {
+        return (serviceNanos + JITTER_NANOS) / Math.pow(Math.max(1, limit), 0.25);
+    }
+
+    int limit() {
+        return (int) Math.round(limit);
+    }
+
+    /** The limit for this round. A limit of one cannot be halved, so its probe doubles it. */
+    int permits() {
+        if (probe == Probe.NONE) {
+            return limit();
+        }
+        return limit() == 1 ? 2 : limit() / 2;
+    }
+
+    long baseNanos() {
+        return baseNanos;
+    }
+
+    /** The mean latency under the limit. */
+    long usualNanos() {
+        return usualNanos;
+    }
+
+    /** Whether the limit still doubles, because it has not made the endpoint queue yet. */
+    boolean starting() {
+        return starting;
+    }
+
+    /** Whether the last round was delayed, and no quicker than {@code earlierNanos}. */
+    boolean stillTakes(long earlierNanos) {
+        return quickNanos > UNCHANGED * earlierNanos && queued(quickNanos);
+    }
+
+    boolean queued(long latencyNanos) {
+        return baseNanos > 0 && latencyNanos > baseNanos + targetDelayNanos(baseNanos, limit) / 2;
+    }
+
+    /** A request had to wait. A limit that nothing reaches does not grow. */
+    void onReached() {
+        reached = true;
+    }
+
+    void raiseByOne() {
+        if (reached) {
+            reached = false;
+            setLimit(limit + 1);
+        }
+    }
+
+    void beginRound(long nowNanos) {
+        round.clear();
+        roundStartNanos = nowNanos;
+        reached = false;
+    }
+
+    /** Returns whether this response ends a round. */
+    boolean add(long issuedNanos, long latencyNanos, long nowNanos) {
+        // A round ends before its slowest requests do, so the mean is taken across rounds.
+        usualNanos += (latencyNanos - usualNanos) / (ENOUGH_SAMPLES + limit() / 4);
+        if (issuedNanos - roundStartNanos < 0) {
+            return false;
+        }
+        round.add(latencyNanos);
+        int needed = Math.max(MIN_SAMPLES, Math.min(2 * limit(), ENOUGH_SAMPLES));
+        if (round.size() < needed || nowNanos - roundStartNanos < 3 * usualNanos / 2 + JITTER_NANOS / 2) {
+            return false;
+        }
+        long earlierNanos = quickNanos;
+        quickNanos = round.quickNanos();
+        usualNanos = Math.max(usualNanos, quickNanos);
+        if (probe == Probe.NONE) {
+            steer();
+        } else {
+            endProbe(earlierNanos);
+        }
+        beginRound(nowNanos);
+        return true;
+    }
+
+    private void steer() {
+        lowerBase();
+        long delayNanos = quickNanos - baseNanos;
+        long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (round.meanNanos() - quickNanos));
+        long serviceNanos = baseNanos + Math.max(0, spreadNanos);
+        double targetNanos = targetDelayNanos(serviceNanos, limit);
+        starting &= delayNanos < targetNanos / 2;
+        double factor = starting ? 2 : Math.pow((serviceNanos + targetNanos) / (serviceNanos + delayNanos), 0.7);
+        if (factor < 1 && (limit * factor < FALLEN * peak || limit * factor < 1) && roundsToProbe < ROUNDS_PER_PROBE) {
+            probe = Probe.AFTER_FALL;
+            return;
+        }
+        if (factor < 1 || reached) {
+            setLimit(limit * Math.max(0.5, Math.min(factor, 2)));
+        }
+        if (--roundsToProbe <= 0 && reached && !starting) {
+            probe = Probe.ROUTINE;
+        }
+    }
+
+    private void endProbe(long earlierNanos) {
+        double halved = limit() == 1 ? (double) earlierNanos / quickNanos : (double) quickNanos / earlierNanos;
+        roundsToProbe = ROUNDS_PER_PROBE;
+        boolean unchanged = halved > UNCHANGED && halved < 1 / FALLEN;
+        boolean noisy = UNCHANGED * round.meanNanos() > quickNanos;
+        futileProbes = unchanged && probe == Probe.AFTER_FALL ? futileProbes + 1 : 0;
+        if (futileProbes > (noisy ? 1 : 0)) {
+            // The requests themselves have become slower.
+            futileProbes = 0;
+            baseNanos = Math.min(quickNanos, earlierNanos);
+            roundsToProbe = ROUNDS_PER_PROBE / 6;
+            setLimit(peak);
+        } else if (futileProbes == 0 && probe == Probe.AFTER_FALL) {
+            peak = limit;
+        }
+        if (!unchanged && UNCHANGED * quickNanos > baseNanos && lowestBaseNanos < UNCHANGED * baseNanos) {
+            // Other nodes keep a queue, which may be what raised the base.
+            baseNanos = Math.max(lowestBaseNanos, (long) (FALLEN * baseNanos));
+            roundsToProbe = ROUNDS_PER_PROBE / 6;
+        }
+        probe = Probe.NONE;
+        lowerBase();
+    }
+
+    private void lowerBase() {
+        if (baseNanos - quickNanos > (1 - UNCHANGED) * usualNanos) {
+            // The base had a queue in it, and may still have.
+            roundsToProbe = Math.min(roundsToProbe, 2);
+            peak = 0;
+        }
+        baseNanos = baseNanos == 0 ? quickNanos : Math.min(baseNanos, quickNanos);
+        lowestBaseNanos = Math.min(lowestBaseNanos, baseNanos);
+    }
+
+    private void setLimit(double next) {
+        limit = Math.max(1, Math.min(next, MAX_LIMIT));
+        peak = starting ? limit : Math.max(peak, (peak + limit) / 2);
+    }
+}

@@ -1,0 +1,16 @@
+package io.millrace.proxy.backend.overload;
+
+import org.jspecify.annotations.NullMarked;
+
+/** One request's part of an enforced {@link LearnedLimit}, whose monitor guards it. */
+@NullMarked
+public final class Permit {
+
+    final long issuedNanos;
+
+    boolean abandoned;
+
+    Permit(long issuedNanos) {
+        this.issuedNanos = issuedNanos;
+    }
+}

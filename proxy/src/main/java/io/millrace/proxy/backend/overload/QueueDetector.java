@@ -1,0 +1,246 @@
+package io.millrace.proxy.backend.overload;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches an endpoint without a limit for the mark of a growing queue: even its quickest responses get steadily slower, while it
+ * gets more requests than it finishes. A sudden step to a higher latency, or a burst that is being worked off, lacks one of these.
+ *
+ * <p>Threading: any thread, without a lock. It samples at most one response every 2 ms, and a thread that finds another at work
+ * skips its sample.
+ */
+@NullMarked
+final class QueueDetector {
+
+    /**
+     * A queue at the endpoint.
+     *
+     * @param serviceNanos the mean latency without it
+     * @param load requests for each response
+     * @param floorNanos the latency of the quickest recent response
+     */
+    record Backlog(double perSecond, double load, long serviceNanos, long floorNanos, long kinds) {
+
+        /** How long a request that is sent now would take. */
+        long waitNanos() {
+            return (long) (floorNanos * Math.min(load, MAX_LOAD));
+        }
+
+        /** Whether a response, {@code sinceNanos} later, is too quick to have waited in this queue. */
+        boolean disprovedBy(long kind, long latencyNanos, long sinceNanos) {
+            return (kinds & kind) != 0 && latencyNanos < (floorNanos + sinceNanos * (1 - 1 / load)) / GROWTH;
+        }
+    }
+
+    private record Counts(long atNanos, long sent, long answered, long latencyNanos) {
+
+        long sentNanos() {
+            return atNanos - latencyNanos;
+        }
+    }
+
+    private static final long SAMPLE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long NOTICEABLE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long HARMFUL_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long RATE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The base latency rises this slowly, so that it does not follow a queue. */
+    private static final long BASE_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private static final double GROWTH = 1.3;
+    private static final double SLOW_RISE = 0.1;
+    private static final int BASE_SAMPLES = 16;
+    private static final int MIN_RISEN_SAMPLES = 2;
+    private static final int MAX_LOAD = 20;
+    private static final int MIN_EXCESS = 8;
+
+    /** A run of delayed responses outlasts one quick response of another kind for this many of its own. */
+    private static final int DELAYED_PER_QUICK = 3;
+
+    private static final int MAX_CREDIT = 4 * DELAYED_PER_QUICK;
+
+    private final LongAdder sent = new LongAdder();
+    private final LongAdder answered = new LongAdder();
+    private final AtomicBoolean sampling = new AtomicBoolean();
+    private volatile long sampledNanos;
+    private volatile long baseNanos;
+    private volatile boolean restarted;
+
+    // Guarded by `sampling`.
+    private final Latencies recent = new Latencies(BASE_SAMPLES);
+    private final long[] newestAnsweredNanos = new long[Long.SIZE];
+    private long baseUpdatedNanos;
+    private @Nullable Run run;
+
+    QueueDetector(long nowNanos) {
+        sampledNanos = nowNanos - SAMPLE_GAP_NANOS;
+        baseUpdatedNanos = nowNanos;
+        Arrays.fill(newestAnsweredNanos, nowNanos);
+    }
+
+    void countSent() {
+        sent.increment();
+    }
+
+    void countAnswered() {
+        answered.increment();
+    }
+
+    long answered() {
+        return answered.sum();
+    }
+
+    /** The latency of quick responses without a queue; 0 before the first response. */
+    long baseNanos() {
+        return baseNanos;
+    }
+
+    /** Forgets the evidence so far. */
+    void restart(long nextBaseNanos) {
+        baseNanos = nextBaseNanos;
+        restarted = true;
+    }
+
+    boolean delayed(long latencyNanos) {
+        return latencyNanos > baseNanos * 3 / 2 + NOTICEABLE_DELAY_NANOS;
+    }
+
+    @Nullable
+    Backlog sample(long kind, long latencyNanos, long nowNanos) {
+        if (nowNanos - sampledNanos < SAMPLE_GAP_NANOS || !sampling.compareAndSet(false, true)) {
+            return null;
+        }
+        try {
+            sampledNanos = nowNanos;
+            if (restarted) {
+                restarted = false;
+                run = null;
+                recent.clear();
+                baseUpdatedNanos = nowNanos;
+            }
+            learnBase(latencyNanos, nowNanos);
+            if (overtaken(kind, nowNanos - latencyNanos)) {
+                return null;
+            }
+            if (!delayed(latencyNanos)) {
+                run = run != null && run.survivesQuick(kind) ? run : null;
+                return null;
+            }
+            if (run == null) {
+                run = new Run(latencyNanos, counts(latencyNanos, nowNanos));
+            }
+            return run.add(kind, latencyNanos, counts(latencyNanos, nowNanos));
+        } finally {
+            sampling.set(false);
+        }
+    }
+
+    /** Whether a later request of this kind has been answered already, so that this one was slow by nature. */
+    private boolean overtaken(long kind, long sentNanos) {
+        int index = Long.numberOfTrailingZeros(kind);
+        if (sentNanos - newestAnsweredNanos[index] < 0) {
+            return true;
+        }
+        newestAnsweredNanos[index] = sentNanos;
+        return false;
+    }
+
+    private Counts counts(long latencyNanos, long nowNanos) {
+        return new Counts(nowNanos, sent.sum(), answered.sum(), latencyNanos);
+    }
+
+    private void learnBase(long latencyNanos, long nowNanos) {
+        long base = baseNanos == 0 ? latencyNanos : baseNanos;
+        recent.add(latencyNanos);
+        if (recent.size() == BASE_SAMPLES) {
+            long quickNanos = recent.quickNanos();
+            double rise = (double) (nowNanos - baseUpdatedNanos) / (BASE_MEMORY_NANOS + 100 * base);
+            base = quickNanos < base ? quickNanos : base + (long) ((quickNanos - base) * Math.min(rise, 0.5));
+            baseUpdatedNanos = nowNanos;
+            recent.clear();
+        }
+        baseNanos = base;
+    }
+
+    /** Delayed responses in a row. */
+    private final class Run {
+
+        /** Those since the last one that was about as quick as {@link #lowestNanos}. */
+        private final Latencies risen = new Latencies(8);
+
+        private Counts beforeRise;
+        private Counts rateStart;
+        private Counts nextRateStart;
+        private long newestSentNanos;
+        private long lowestNanos;
+        private long kinds;
+        private int credit;
+
+        Run(long latencyNanos, Counts now) {
+            newestSentNanos = now.sentNanos();
+            lowestNanos = latencyNanos;
+            beforeRise = now;
+            rateStart = now;
+            nextRateStart = now;
+        }
+
+        boolean survivesQuick(long kind) {
+            credit -= DELAYED_PER_QUICK;
+            return credit > 0 && (kinds & kind) == 0;
+        }
+
+        @Nullable
+        Backlog add(long kind, long latencyNanos, Counts now) {
+            if (now.sentNanos() - newestSentNanos < 0) {
+                return null;
+            }
+            newestSentNanos = now.sentNanos();
+            kinds |= kind;
+            credit = Math.min(credit + 1, MAX_CREDIT);
+            lowestNanos = Math.min(lowestNanos, latencyNanos);
+            if (now.atNanos - nextRateStart.atNanos > RATE_WINDOW_NANOS + 2 * latencyNanos) {
+                rateStart = nextRateStart;
+                nextRateStart = now;
+            }
+            if (latencyNanos < GROWTH * lowestNanos) {
+                risen.clear();
+                beforeRise = now;
+                return null;
+            }
+            risen.add(latencyNanos);
+            return risen.size() < MIN_RISEN_SAMPLES ? null : backlog(now);
+        }
+
+        private @Nullable Backlog backlog(Counts now) {
+            long[] latest = risen.sorted(Math.max(MIN_RISEN_SAMPLES, risen.size() / 2));
+            long floorNanos = latest[0];
+            long meanNanos = Math.min(Arrays.stream(latest).sum() / latest.length, 4 * floorNanos);
+            double responses = (double) Math.max(1, now.answered - rateStart.answered);
+            double perNano = responses / (now.atNanos - rateStart.atNanos);
+            double load = (now.sent - rateStart.sent) / responses;
+            long waitNanos = (long) (floorNanos * load);
+            long excess = (now.sent - beforeRise.sent) - (now.answered - beforeRise.answered);
+            // Three standard deviations of the requests in flight, when they arrive at random.
+            double byChance = Math.max(MIN_EXCESS, 3 * Math.sqrt(perNano * meanNanos));
+            if (load <= 1 || excess < byChance || waitNanos - baseNanos < HARMFUL_WAIT_NANOS) {
+                return null;
+            }
+            // A queue answers in order, so the requests that were sent between two responses have had theirs too.
+            double sentBetween = (now.sentNanos() - rateStart.sentNanos()) * perNano * load;
+            if (sentBetween > Math.min((1 + load) / 2, 2) * responses + MIN_EXCESS * Math.min(load - 1, 1)) {
+                return null;
+            }
+            long serviceNanos = baseNanos + meanNanos - floorNanos;
+            if (floorNanos - beforeRise.latencyNanos < SLOW_RISE * (now.atNanos - beforeRise.atNanos)) {
+                // The service may just be slowing down. A mild limit tells, and delays little if so.
+                serviceNanos = Math.max(serviceNanos, floorNanos / 2);
+            }
+            return new Backlog(perNano * 1e9, load, serviceNanos, floorNanos, kinds);
+        }
+    }
+}

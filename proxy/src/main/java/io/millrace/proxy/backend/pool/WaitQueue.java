@@ -1,0 +1,110 @@
+package io.millrace.proxy.backend.pool;
+
+import io.millrace.proxy.config.Priority;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waiters of a pool: a {@link WaitingLine} for each priority, for those that take any endpoint and for each endpoint that
+ * sticky clients wait for.
+ *
+ * <p>Threading: under the monitor of its {@link EndpointLimiter}.
+ */
+@NullMarked
+final class WaitQueue {
+
+    private final List<WaitingLine> unpinned = newLines();
+    private final Map<InetSocketAddress, List<WaitingLine>> pinned = new HashMap<>();
+    private int size;
+
+    private static List<WaitingLine> newLines() {
+        return Arrays.stream(Priority.values())
+                .map(priority -> new WaitingLine())
+                .toList();
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** The lines of those that take any endpoint, the highest priority first. */
+    List<WaitingLine> unpinned() {
+        return unpinned;
+    }
+
+    WaitingLine lineOf(EndpointSlot slot) {
+        List<WaitingLine> lines = slot.pinnedTo == null
+                ? unpinned
+                : pinned.computeIfAbsent(slot.pinnedTo.address(), address -> newLines());
+        return lines.get(slot.priority.ordinal());
+    }
+
+    void add(EndpointSlot slot, long nowNanos) {
+        size++;
+        lineOf(slot).add(slot, nowNanos);
+    }
+
+    void remove(EndpointSlot slot) {
+        size--;
+        lineOf(slot).remove(slot);
+    }
+
+    /** Forgets the endpoints that nobody waits for, and returns the others. */
+    List<InetSocketAddress> retainAwaited() {
+        pinned.values().removeIf(lines -> first(lines) == null);
+        return List.copyOf(pinned.keySet());
+    }
+
+    List<EndpointSlot> allPinned() {
+        return pinned.values().stream()
+                .flatMap(List::stream)
+                .flatMap(line -> line.waiters().stream())
+                .toList();
+    }
+
+    @Nullable
+    EndpointSlot firstFor(InetSocketAddress address) {
+        return first(pinned.getOrDefault(address, List.of()));
+    }
+
+    /** Whether a waiter for one endpoint goes before all that take any. */
+    boolean precedesUnpinned(EndpointSlot slot) {
+        EndpointSlot rival = first(unpinned);
+        if (rival == null || rival.priority != slot.priority) {
+            return rival == null || slot.priority.compareTo(rival.priority) < 0;
+        }
+        boolean newestFirst = lineOf(slot).standing() || lineOf(rival).standing();
+        return newestFirst == (slot.sequence > rival.sequence);
+    }
+
+    /** The waiter that makes room in a full queue: the oldest of a lower priority, or of the newcomer's own line if that stands. */
+    @Nullable
+    EndpointSlot displacedBy(EndpointSlot newcomer) {
+        for (int priority = unpinned.size() - 1; priority > newcomer.priority.ordinal(); priority--) {
+            EndpointSlot found = unpinned.get(priority).oldest();
+            Iterator<List<WaitingLine>> others = pinned.values().iterator();
+            while (found == null && others.hasNext()) {
+                found = others.next().get(priority).oldest();
+            }
+            if (found != null) {
+                return found;
+            }
+        }
+        return lineOf(newcomer).standing() ? lineOf(newcomer).oldest() : null;
+    }
+
+    private static @Nullable EndpointSlot first(List<WaitingLine> lines) {
+        for (WaitingLine line : lines) {
+            if (line.first() != null) {
+                return line.first();
+            }
+        }
+        return null;
+    }
+}
