@@ -177,6 +177,28 @@ class UndoReloadIT {
         assertThat(get(node, "/img", 0)).isEqualTo("one");
     }
 
+    @ParameterizedTest
+    @CsvSource({"stale", "file_not_found", "access_denied"})
+    @Tag("config")
+    void failuresBehindTheCacheAndNewRefusalsAreReverted(String cause) throws Exception {
+        one.script(BackendScript.http(
+                request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nContent-Length: 3\r\n\r\none"));
+        String action = "pool: files, cache: on }";
+        String cached = text.replace("pool: files }", action);
+        node = AdminNode.start(directory, cached);
+        IntStream.range(0, 50).forEach(user -> get(node, "/img", 0));
+        node.edit(
+                switch (cause) {
+                    case "stale" -> cached.replace(one.address(), closed);
+                    case "file_not_found" -> cached.replace(action, "static: { root: " + directory + " } }");
+                    default -> cached.replace(action, "pool: files, access: { allow: [ 192.0.2.0/24 ] } }");
+                });
+
+        assertThat(under(() -> get(node, "/img", 0), ctlInBackground(node, 1, "reload --guard 8s")))
+                .contains("reverted: listener web: ", "rise is in " + cause, "--guard off");
+        assertThat(get(node, "/img", 0)).isEqualTo("one");
+    }
+
     @Test
     @Tag("config")
     void theFailuresOfARevertedChangeDoNotExcuseItsSecondAttempt() throws Exception {

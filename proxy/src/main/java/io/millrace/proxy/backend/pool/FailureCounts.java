@@ -13,12 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
 public final class FailureCounts {
 
     private final Map<String, LongAdder> byWord = new ConcurrentHashMap<>();
-    private final LongAdder serverErrors = new LongAdder();
-
-    /** Complete 5xx responses of endpoints that were passed on to the client. They have no failure reason. */
-    public LongAdder serverErrors() {
-        return serverErrors;
-    }
 
     public void add(String word) {
         byWord.computeIfAbsent(word, unseen -> new LongAdder()).increment();

@@ -59,6 +59,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private boolean retrying;
     /** Whether it waits for no further fill. */
     private boolean impatient;
+    /** Whether the pool cannot refresh the stored response at present. */
+    private boolean refreshFails;
 
     private CacheLookup(RouteCache route, Request policyRequest, Pool pool) {
         this.route = route;
@@ -120,7 +122,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         }
         PoolBreaker breaker = breaker();
         boolean poolFails = breaker.open(nowNanos) || !pool.canServe();
-        boolean onError = (poolFails || stored.failedRecently(nowNanos)) && stored.coversError(config, nowNanos);
+        refreshFails = poolFails || stored.failedRecently(nowNanos);
+        boolean onError = refreshFails && stored.coversError(config, nowNanos);
         if (!onError && !(accepted && leftNanos + config.whileRevalidateNanos(stored.freshness) > 0)) {
             return false;
         }
@@ -349,8 +352,10 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         count(outcome);
         if (outcome == CacheOutcome.STALE_ON_ERROR) {
             pool.counters().cacheStaleOnError().increment();
-            client.markCovered();
             breaker().onServedStale(client.worker().nowNanos());
+        }
+        if (outcome == CacheOutcome.STALE_ON_ERROR || (outcome == CacheOutcome.STALE && refreshFails)) {
+            client.markCovered();
         }
         if (outcome != CacheOutcome.MISS && outcome != CacheOutcome.REVALIDATED) {
             pool.counters().cacheServed().increment();

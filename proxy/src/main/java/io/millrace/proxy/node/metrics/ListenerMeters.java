@@ -5,6 +5,7 @@ import static io.millrace.proxy.control.Registration.label;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.http.Http3Counters;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
@@ -21,6 +22,15 @@ final class ListenerMeters {
     private ListenerMeters() {}
 
     static void add(Registration meters, Listener listener) {
+        for (Outcome outcome : Outcome.values()) {
+            meters.counter(
+                    "millrace.listener.outcomes",
+                    "Requests, connections and flows of the listener, by what the client got",
+                    Tags.of("listener", listener.name(), "outcome", outcome.word()),
+                    listener.outcomes(),
+                    counts -> counts.count(outcome));
+        }
+
         if (listener.protocol() == Protocol.UDP) {
             addFlows(meters, listener);
             return;

@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolCounters;
 import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.metrics.TableRegistry;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
@@ -46,6 +47,14 @@ final class PoolMeters {
     }
 
     private static void addCounters(MeterTable<Row> meters) {
+        for (Outcome outcome : Outcome.values()) {
+            meters.counter(
+                    "millrace.pool.outcomes",
+                    "Requests, connections and flows that needed the pool, by what the client got",
+                    Tags.of("outcome", outcome.word()),
+                    row -> row.counters().outcomes().count(outcome));
+        }
+
         meters.counter(
                 "millrace.pool.unavailable",
                 "Requests and connections for which no endpoint could be reached",

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.metrics.TableRegistry;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.List;
@@ -53,6 +54,14 @@ final class RouteMetrics {
     }
 
     private static void addTraffic(MeterTable<Row> table) {
+        for (Outcome outcome : Outcome.values()) {
+            table.counter(
+                    "millrace.route.outcomes",
+                    "Requests and connections of the route, by what the client got",
+                    Tags.of("outcome", outcome.word()),
+                    row -> row.tally().outcomes().count(outcome));
+        }
+
         table.counter(
                 "millrace.route.received.bytes",
                 "Bytes received from clients; for HTTP, bodies only",

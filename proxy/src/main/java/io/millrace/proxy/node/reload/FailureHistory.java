@@ -1,6 +1,9 @@
 package io.millrace.proxy.node.reload;
 
 import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,23 +13,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The failure counts of each listener over the last minute. They are always kept, because any reload may be guarded.
+ * The outcomes of each listener over the last minute. They are always kept, because any reload may be guarded.
  *
  * <p>Threading: any thread. Limits: {@value #SECONDS} counts for each listener.
  */
 @NullMarked
 final class FailureHistory {
     private static final int SECONDS = 60;
-    /** The spans before a reload, in samples, besides the whole history. */
-    private static final int[] SPANS = {15, 5, 2, 1};
+    /** TCP connections and UDP flows get their outcome when they end. Until then they count as served. */
+    private static final Cause OPEN = new Cause(Outcome.SERVED, "open");
 
     private final Supplier<InForce> active;
     /** Newest first. */
-    private Map<Listener, Deque<FailureCount>> samples = Map.of();
+    private Map<Listener, Deque<OutcomeSnapshot>> samples = Map.of();
 
     FailureHistory(Supplier<InForce> active) {
         this.active = active;
@@ -34,9 +36,9 @@ final class FailureHistory {
 
     /** To be called once a second. */
     synchronized void sample() {
-        Map<Listener, Deque<FailureCount>> next = new HashMap<>();
+        Map<Listener, Deque<OutcomeSnapshot>> next = new HashMap<>();
         counts().forEach((listener, count) -> {
-            Deque<FailureCount> own = samplesOf(listener);
+            Deque<OutcomeSnapshot> own = samplesOf(listener);
             own.addFirst(count);
             if (own.size() > SECONDS) {
                 own.removeLast();
@@ -46,9 +48,9 @@ final class FailureHistory {
         samples = next;
     }
 
-    private Deque<FailureCount> samplesOf(Listener listener) {
-        Deque<FailureCount> known = samples.get(listener);
-        return known == null ? new ArrayDeque<>(List.of(FailureCount.NONE)) : known;
+    private Deque<OutcomeSnapshot> samplesOf(Listener listener) {
+        Deque<OutcomeSnapshot> known = samples.get(listener);
+        return known == null ? new ArrayDeque<>(List.of(OutcomeSnapshot.NONE)) : known;
     }
 
     /**
@@ -56,49 +58,50 @@ final class FailureHistory {
      * not excuse the next attempt.
      */
     synchronized Runnable mark() {
-        Map<Listener, List<FailureCount>> spans = new HashMap<>();
+        Map<Listener, List<OutcomeSnapshot>> spans = new HashMap<>();
         counts().forEach((listener, now) ->
                 spans.put(listener, samplesOf(listener).stream().map(now::minus).toList()));
         return () -> resume(spans);
     }
 
-    private synchronized void resume(Map<Listener, List<FailureCount>> spans) {
-        Map<Listener, Deque<FailureCount>> next = new HashMap<>();
+    private synchronized void resume(Map<Listener, List<OutcomeSnapshot>> spans) {
+        Map<Listener, Deque<OutcomeSnapshot>> next = new HashMap<>();
         counts().forEach((listener, now) -> next.put(
                 listener,
-                spans.getOrDefault(listener, List.of(FailureCount.NONE)).stream()
+                spans.getOrDefault(listener, List.of(OutcomeSnapshot.NONE)).stream()
                         .map(now::minus)
                         .collect(Collectors.toCollection(ArrayDeque::new))));
         samples = next;
     }
 
     /** What a guard compares with, by listener name. */
-    synchronized Map<String, FailureCount> baselines() {
-        Map<String, FailureCount> baselines = new HashMap<>();
-        counts().forEach((listener, now) -> {
-            List<FailureCount> earlier = List.copyOf(samplesOf(listener));
-            List<FailureCount> spans = IntStream.concat(IntStream.of(SECONDS), IntStream.of(SPANS))
-                    .mapToObj(span -> now.since(earlier.get(Math.min(span, earlier.size()) - 1)))
-                    .toList();
-            baselines.put(listener.name(), GuardRule.baseline(spans));
-        });
+    synchronized Map<String, GuardBaseline> baselines() {
+        Map<String, GuardBaseline> baselines = new HashMap<>();
+        counts().forEach((listener, now) -> baselines.put(
+                listener.name(),
+                new GuardBaseline(samplesOf(listener).stream().map(now::minus).toList())));
         return baselines;
     }
 
     /** Starts to count from now. The supplier returns the counts so far, by listener name. */
-    Supplier<Map<String, FailureCount>> fromNow() {
-        Map<Listener, FailureCount> start = counts();
+    Supplier<Map<String, OutcomeSnapshot>> fromNow() {
+        Map<Listener, OutcomeSnapshot> start = counts();
         return () -> {
-            Map<String, FailureCount> since = new LinkedHashMap<>();
+            Map<String, OutcomeSnapshot> since = new LinkedHashMap<>();
             start.forEach((listener, count) ->
-                    since.put(listener.name(), FailureCount.of(listener).since(count)));
+                    since.put(listener.name(), read(listener).minus(count)));
             return since;
         };
     }
 
-    private Map<Listener, FailureCount> counts() {
-        Map<Listener, FailureCount> counts = new LinkedHashMap<>();
-        active.get().listeners().forEach(bound -> counts.put(bound.listener(), FailureCount.of(bound.listener())));
+    private Map<Listener, OutcomeSnapshot> counts() {
+        Map<Listener, OutcomeSnapshot> counts = new LinkedHashMap<>();
+        active.get().listeners().forEach(bound -> counts.put(bound.listener(), read(bound.listener())));
         return counts;
+    }
+
+    private static OutcomeSnapshot read(Listener listener) {
+        long open = listener.protocol().speaksHttp() ? 0 : listener.open() + listener.flows();
+        return listener.outcomes().snapshot().plus(new OutcomeSnapshot(Map.of(OPEN, open)));
     }
 }

@@ -1,8 +1,13 @@
 package io.millrace.proxy.node.reload;
 
 import io.millrace.proxy.control.report.Percent;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,29 +46,63 @@ final class GuardRule {
      * @return why to revert; null for no reason
      */
     static @Nullable String reasonToRevert(
-            Map<String, FailureCount> before, Map<String, FailureCount> after, double errorRate) {
+            Map<String, GuardBaseline> before, Map<String, OutcomeSnapshot> after, double errorRate) {
+        for (GuardSignal signal : GuardSignal.values()) {
+            String reason = reasonToRevert(signal, before, after, errorRate);
+            if (reason != null) {
+                return reason + "; if that is intended, reload with --guard off";
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String reasonToRevert(
+            GuardSignal signal,
+            Map<String, GuardBaseline> before,
+            Map<String, OutcomeSnapshot> after,
+            double errorRate) {
         FailureCount removed = before.entrySet().stream()
                 .filter(listener -> !after.containsKey(listener.getKey()))
-                .map(Map.Entry::getValue)
+                .map(listener -> listener.getValue().count(signal))
                 .reduce(FailureCount.NONE, FailureCount::plus);
         FailureCount allAfter = FailureCount.NONE;
+        OutcomeSnapshot allExcess = OutcomeSnapshot.NONE;
         long totalBefore = 0;
         double expected = 0;
-        for (Map.Entry<String, FailureCount> listener : after.entrySet()) {
-            FailureCount earlier = before.getOrDefault(listener.getKey(), removed);
-            FailureCount now = listener.getValue();
+        for (Map.Entry<String, OutcomeSnapshot> listener : after.entrySet()) {
+            GuardBaseline own = before.get(listener.getKey());
+            OutcomeSnapshot outcomes = listener.getValue();
+            FailureCount earlier = own == null ? removed : own.count(signal);
+            // Policies exist to refuse, so only earlier traffic can show that they refuse too much.
+            if (signal == GuardSignal.REFUSED
+                    && (earlier.total() == 0 || (own != null && own.explainsRefusals(outcomes)))) {
+                continue;
+            }
+            FailureCount now = signal.count(outcomes);
+            OutcomeSnapshot excess = excess(signal, own == null ? OutcomeSnapshot.NONE : own.whole(), outcomes);
             if (rose(earlier.rate(), earlier.total(), now, errorRate)) {
-                return "listener " + listener.getKey() + ": " + describe(earlier.rate(), earlier.total(), now);
+                return "listener " + listener.getKey() + ": "
+                        + describe(signal, earlier.rate(), earlier.total(), now, excess);
             }
             allAfter = allAfter.plus(now);
+            allExcess = allExcess.plus(excess);
             totalBefore += Math.min(earlier.total(), now.total());
             expected += earlier.rate() * now.total();
         }
         // Weighted by the traffic since the reload: more traffic on a listener that failed before is no rise.
         double rate = expected / Math.max(1, allAfter.total());
         return rose(rate, totalBefore, allAfter, errorRate)
-                ? "all listeners: " + describe(rate, totalBefore, allAfter)
+                ? "all listeners: " + describe(signal, rate, totalBefore, allAfter, allExcess)
                 : null;
+    }
+
+    /** For each cause of the signal, the count beyond its earlier share. */
+    private static OutcomeSnapshot excess(GuardSignal signal, OutcomeSnapshot before, OutcomeSnapshot after) {
+        double scale = (double) after.total() / Math.max(1, before.total());
+        return new OutcomeSnapshot(after.counts().keySet().stream()
+                .filter(signal::includes)
+                .collect(Collectors.toMap(
+                        cause -> cause, cause -> after.count(cause) - Math.round(scale * before.count(cause)))));
     }
 
     /** The rise must be large, more than a handful, and no chance by a two-proportion z-test. */
@@ -79,14 +118,16 @@ final class GuardRule {
         return rise >= MIN_SIGNIFICANCE * Math.sqrt(pooled * (1 - pooled) * (1.0 / totalBefore + 1.0 / after.total()));
     }
 
-    private static String describe(double rateBefore, long totalBefore, FailureCount after) {
-        return "%d of %d requests and connections failed (%s), %s"
+    private static String describe(
+            GuardSignal signal, double rateBefore, long totalBefore, FailureCount after, OutcomeSnapshot excess) {
+        Cause main = excess.mainCause(EnumSet.allOf(Outcome.class));
+        return "%d of %d requests and connections %s (%s), %s%s"
                 .formatted(
                         after.failed(),
                         after.total(),
+                        signal.phrase,
                         Percent.fine(after.rate()),
-                        totalBefore == 0
-                                ? "with no traffic before"
-                                : "against " + Percent.fine(rateBefore) + " before");
+                        totalBefore == 0 ? "with no traffic before" : "against " + Percent.fine(rateBefore) + " before",
+                        main == null ? "" : "; the largest rise is in " + main.word());
     }
 }

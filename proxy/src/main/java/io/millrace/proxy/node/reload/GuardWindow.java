@@ -3,6 +3,7 @@ package io.millrace.proxy.node.reload;
 import io.millrace.proxy.config.GuardConfig;
 import io.millrace.proxy.control.report.GuardReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -21,13 +22,14 @@ record GuardWindow(
         GuardConfig settings,
         Instant startedAt,
         long startedNanos,
-        Map<String, FailureCount> before,
-        Supplier<Map<String, FailureCount>> after) {
+        Map<String, GuardBaseline> before,
+        Supplier<Map<String, OutcomeSnapshot>> after) {
 
     /** The verdict so far: WATCHING, KEPT, or REVERTED if the change has to be reverted. */
     GuardReport judge(long nowNanos) {
-        Map<String, FailureCount> counts = after.get();
-        FailureCount all = counts.values().stream().reduce(FailureCount.NONE, FailureCount::plus);
+        Map<String, OutcomeSnapshot> counts = after.get();
+        FailureCount all =
+                counts.values().stream().map(GuardSignal.FAILED::count).reduce(FailureCount.NONE, FailureCount::plus);
         long leftNanos = settings.window().toNanos() - (nowNanos - startedNanos);
         GuardReport report = watching(TimeUnit.NANOSECONDS.toMillis(leftNanos), all);
         String reason = GuardRule.reasonToRevert(before, counts, settings.errorRate());

@@ -9,6 +9,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeTls;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +55,12 @@ final class NodeReloadHost implements ReloadHost {
     }
 
     @Override
-    public Map<String, FailureCount> baselines() {
+    public Map<String, GuardBaseline> baselines() {
         return history.baselines();
     }
 
     @Override
-    public Supplier<Map<String, FailureCount>> countFromNow() {
+    public Supplier<Map<String, OutcomeSnapshot>> countFromNow() {
         return history.fromNow();
     }
 

@@ -2,6 +2,7 @@ package io.millrace.proxy.node.reload;
 
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -29,10 +30,10 @@ interface ReloadHost {
     Checkpoint checkpoint();
 
     /** As {@link FailureHistory#baselines}. */
-    Map<String, FailureCount> baselines();
+    Map<String, GuardBaseline> baselines();
 
     /** As {@link FailureHistory#fromNow}. */
-    Supplier<Map<String, FailureCount>> countFromNow();
+    Supplier<Map<String, OutcomeSnapshot>> countFromNow();
 
     /** Writes an event about a change from one configuration to another, each named by its hash. */
     void record(Kind kind, String before, String after, String cause);

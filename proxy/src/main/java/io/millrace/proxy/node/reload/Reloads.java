@@ -211,7 +211,7 @@ public final class Reloads {
         // A change within a window shares its checkpoint and baseline, since the first change is not proven yet.
         GuardWindow open = window;
         Previous target = open == null ? new Previous(running, host.checkpoint()) : previous;
-        Map<String, FailureCount> baselines = open == null ? host.baselines() : open.before();
+        Map<String, GuardBaseline> baselines = open == null ? host.baselines() : open.before();
         GuardConfig settings = guardOrNull(next.config(), windowOrNull);
         ReloadResult result = attempt(next, config -> {
             target.checkpoint().save(config);
@@ -257,7 +257,7 @@ public final class Reloads {
         previous = next;
     }
 
-    private void watch(GuardConfig settings, Map<String, FailureCount> baselines) {
+    private void watch(GuardConfig settings, Map<String, GuardBaseline> baselines) {
         GuardWindow opened = new GuardWindow(
                 Long.toHexString(Seeds.next()),
                 settings,

@@ -12,7 +12,6 @@ import io.millrace.proxy.stats.trace.Span;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending;
-import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.log.TrafficDebug;
@@ -60,8 +59,6 @@ final class ExchangeRecorder {
 
     /** False once the request has failed: the text of an error does not count as bytes sent. */
     private boolean countsBytes;
-    /** Whether the request counts among {@link HttpCounters#errors}, whatever its status. */
-    private boolean unserved;
 
     ExchangeRecorder(HttpWorker http, HttpCounters counters, DownstreamStream downstream) {
         this.outcome = new RequestOutcome(counters.outcomes(), downstream);
@@ -88,7 +85,6 @@ final class ExchangeRecorder {
         ending = Ending.COMPLETE;
         failure = null;
         countsBytes = true;
-        unserved = false;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
         outcome.begin(plan.tally(), nowNanos);
         if (marksShared) {
@@ -260,12 +256,6 @@ final class ExchangeRecorder {
         countsBytes = false;
         failure = why.word();
         outcome.failed(why, phase, statusSent, worker.nowNanos());
-        unserved |= switch (why) {
-            case NO_ROUTE, MISDIRECTED -> true;
-            // Clients of a backend that never responds give up before any timeout of ours.
-            case CLIENT_GONE, CALL_DEADLINE -> !statusSent;
-            default -> why.side() != Side.DOWNSTREAM;
-        };
         endedBy(why.by(), phase);
         requireNonNull(counters.failures().get(why)).increment();
         if (pool != null && !fetch) {
@@ -295,12 +285,6 @@ final class ExchangeRecorder {
         }
         counters.ended().increment();
         outcome.end(course.status());
-        if (unserved || course.status() >= 500) {
-            counters.errors().increment();
-        }
-        if (course.status() >= 500 && failure == null && pool != null) {
-            pool.counters().failures().serverErrors().increment();
-        }
         if (TrafficDebug.isEnabled()) {
             TrafficDebug.ended("request", client, pool, endpoint, course, failure);
         }

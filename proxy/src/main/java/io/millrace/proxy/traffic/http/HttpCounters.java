@@ -14,7 +14,6 @@ public final class HttpCounters {
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder ended = new LongAdder();
-    private final LongAdder errors = new LongAdder();
     private final LongAdder pipelinePauses = new LongAdder();
     private final LongAdder discardOverflows = new LongAdder();
     private final LongAdder upgrades = new LongAdder();
@@ -46,11 +45,6 @@ public final class HttpCounters {
     /** Exchanges that are over. */
     public LongAdder ended() {
         return ended;
-    }
-
-    /** Those of them that had a 5xx status, no route or a response that the backend cut off, or whose client gave up waiting. */
-    public LongAdder errors() {
-        return errors;
     }
 
     /** Exchanges under way. */

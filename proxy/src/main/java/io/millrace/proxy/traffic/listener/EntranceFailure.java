@@ -49,7 +49,7 @@ public enum EntranceFailure {
     }
 
     /** Null for a connection that has asked for nothing, such as another balancer's TCP health check. */
-    Cause causeOrNull() {
+    public Cause causeOrNull() {
         return cause;
     }
 

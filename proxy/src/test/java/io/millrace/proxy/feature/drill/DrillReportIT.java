@@ -11,6 +11,7 @@ import io.millrace.proxy.control.admin.Console;
 import io.millrace.proxy.control.admin.TwoZones;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.WireResponse;
@@ -141,6 +142,26 @@ class DrillReportIT {
             assertThat(node.json(LATEST).at("/summary").asText())
                     .isEqualTo("The drill was aborted: error rate 100 % (3 of 3 requests within 60 s) passed the limit"
                             + " of 10 %.");
+        }
+    }
+
+    @Test
+    void clientsThatGiveUpOnTheSurvivorAbortTheDrill() throws Exception {
+        try (RecordingBackend hung = RecordingBackend.start(BackendScript.silent())) {
+            String backup = zones.backupPath().substring(zones.backupPath().lastIndexOf('/') + 1);
+            AdminNode node = start("n0", text("n0", "").replace("\"" + backup + "\"", "\"" + hung.address() + "\""));
+            send(node, 50, "primary");
+            run(node, "{ fail: [ { zone: a } ], abort: { error-rate: 10%, window: 1m } }");
+            for (int i = 0; i < 3; i++) {
+                try (RawClient client =
+                        RawClient.connect(node.node().addresses("web").get(0))) {
+                    assertThat(client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").silentFor(1_000))
+                            .isTrue();
+                }
+            }
+            awaitValue(node, "/drills/reports", "/reports/0/verdict", "failed");
+            assertThat(node.json(LATEST).at("/summary").asText()).contains("aborted", "3 of 3 requests");
+            assertThat(node.json(LATEST).at("/requests/failed").asInt()).isEqualTo(3);
         }
     }
 

@@ -2,6 +2,8 @@ package io.millrace.proxy.node.reload;
 
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,11 @@ final class FakeReloadHost implements ReloadHost {
         List<Runnable> due = List.copyOf(tasks);
         tasks.clear();
         due.forEach(Runnable::run);
+    }
+
+    static OutcomeSnapshot outcomes(FailureCount count) {
+        return new OutcomeSnapshot(
+                Map.of(Cause.SERVED, count.total() - count.failed(), Cause.BACKEND_5XX, count.failed()));
     }
 
     @Override
@@ -60,14 +67,14 @@ final class FakeReloadHost implements ReloadHost {
     }
 
     @Override
-    public Map<String, FailureCount> baselines() {
-        return Map.of("web", baseline);
+    public Map<String, GuardBaseline> baselines() {
+        return Map.of("web", new GuardBaseline(List.of(outcomes(baseline))));
     }
 
     @Override
-    public Supplier<Map<String, FailureCount>> countFromNow() {
+    public Supplier<Map<String, OutcomeSnapshot>> countFromNow() {
         sinceReload = FailureCount.NONE;
-        return () -> Map.of("web", sinceReload);
+        return () -> Map.of("web", outcomes(sinceReload));
     }
 
     @Override

@@ -2,6 +2,12 @@ package io.millrace.proxy.node.reload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
+import io.millrace.proxy.traffic.http.Failure;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -11,6 +17,8 @@ import org.junit.jupiter.api.Test;
 final class GuardRuleTest {
     private static final int SEEDS = 300;
     private static final int LOOKS = 120;
+    private static final Cause DENIED = new Cause(Outcome.REFUSED, "auth_denied");
+    private static final Cause LIMITED = new Cause(Outcome.REFUSED, "rate_limited");
 
     private static FailureCount traffic(SplittableRandom random, int requests, double failing) {
         long failed = IntStream.range(0, requests)
@@ -19,8 +27,30 @@ final class GuardRuleTest {
         return new FailureCount(requests, failed);
     }
 
+    private static String reasonToRevert(
+            Map<String, FailureCount> before, Map<String, FailureCount> after, double errorRate) {
+        Map<String, GuardBaseline> baselines = new HashMap<>();
+        Map<String, OutcomeSnapshot> outcomes = new HashMap<>();
+        before.forEach(
+                (name, count) -> baselines.put(name, new GuardBaseline(List.of(FakeReloadHost.outcomes(count)))));
+        after.forEach((name, count) -> outcomes.put(name, FakeReloadHost.outcomes(count)));
+        return GuardRule.reasonToRevert(baselines, outcomes, errorRate);
+    }
+
+    /** A minute in which {@code each} happens once in every period. */
+    private static String afterMinuteOf(Map<Cause, Long> each, int periodSeconds, Map<Cause, Long> after) {
+        List<OutcomeSnapshot> spans = new ArrayList<>();
+        OutcomeSnapshot sum = OutcomeSnapshot.NONE;
+        for (int second = 1; second <= 60; second++) {
+            sum = sum.plus(new OutcomeSnapshot(second % periodSeconds == 0 ? each : Map.of(Cause.SERVED, 100L)));
+            spans.add(sum);
+        }
+        return GuardRule.reasonToRevert(
+                Map.of("web", new GuardBaseline(spans)), Map.of("web", new OutcomeSnapshot(after)), 0.05);
+    }
+
     private static String judge(FailureCount before, FailureCount after) {
-        return GuardRule.reasonToRevert(Map.of("web", before), Map.of("web", after), 0.05);
+        return reasonToRevert(Map.of("web", before), Map.of("web", after), 0.05);
     }
 
     /** A minute before and a window after the reload, with steady traffic. */
@@ -34,6 +64,33 @@ final class GuardRuleTest {
             }
         }
         return false;
+    }
+
+    @Test
+    void aJumpOfRefusalsIsRevertedAndNamedButTheirBackgroundIsNot() {
+        Map<Cause, Long> second = Map.of(Cause.SERVED, 40L, LIMITED, 60L);
+
+        assertThat(afterMinuteOf(second, 1, Map.of(Cause.SERVED, 400L, LIMITED, 610L)))
+                .isNull();
+        assertThat(afterMinuteOf(second, 1, Map.of(DENIED, 400L, LIMITED, 600L)))
+                .contains("failed or were refused (100 %), against 60 %", "rise is in auth_denied");
+        assertThat(afterMinuteOf(Map.of(DENIED, 50L), 10, Map.of(Cause.SERVED, 25L, DENIED, 50L)))
+                .as("a scanner's next burst")
+                .isNull();
+        assertThat(afterMinuteOf(Map.of(), 1, Map.of(DENIED, 50L)))
+                .as("no traffic before")
+                .isNull();
+    }
+
+    @Test
+    void aChangeThatMakesFailuresMilderStaysAndItsOppositeDoesNot() {
+        Map<Cause, Long> outage = Map.of(Cause.SLOW_RESPONSE, 100L);
+        for (Cause milder : List.of(Cause.STALE, LIMITED)) {
+            assertThat(afterMinuteOf(outage, 1, Map.of(milder, 100L))).isNull();
+            assertThat(afterMinuteOf(Map.of(milder, 100L), 1, outage)).contains("rise is in slow_response");
+        }
+        assertThat(afterMinuteOf(outage, 1, Map.of(Failure.OVERLOADED.cause(), 100L)))
+                .isNull();
     }
 
     @Test
@@ -66,10 +123,11 @@ final class GuardRuleTest {
 
         assertThat(judge(healthy, new FailureCount(9, 9))).isNull();
         assertThat(judge(healthy, new FailureCount(10, 10)))
-                .isEqualTo("listener web: 10 of 10 requests and connections failed (100 %), against 0 % before");
+                .isEqualTo("listener web: 10 of 10 requests and connections failed (100 %), against 0 % before"
+                        + "; the largest rise is in backend_5xx; if that is intended, reload with --guard off");
         assertThat(judge(healthy, new FailureCount(100_000, 4_900))).isNull();
         assertThat(judge(healthy, new FailureCount(100_000, 5_100))).isNotNull();
-        assertThat(judge(FailureCount.NONE, new FailureCount(20, 10))).endsWith("with no traffic before");
+        assertThat(judge(FailureCount.NONE, new FailureCount(20, 10))).contains("with no traffic before;");
     }
 
     @Test
@@ -87,10 +145,10 @@ final class GuardRuleTest {
         FailureCount quiet = new FailureCount(50, 0);
         FailureCount six = new FailureCount(6, 6);
 
-        assertThat(GuardRule.reasonToRevert(
+        assertThat(reasonToRevert(
                         Map.of("web", large, "db", quiet), Map.of("web", large, "db", new FailureCount(20, 20)), 0.05))
                 .startsWith("listener db");
-        assertThat(GuardRule.reasonToRevert(Map.of("a", quiet, "b", quiet), Map.of("a", six, "b", six), 0.05))
+        assertThat(reasonToRevert(Map.of("a", quiet, "b", quiet), Map.of("a", six, "b", six), 0.05))
                 .startsWith("all listeners: 12 of 12");
     }
 
@@ -100,9 +158,9 @@ final class GuardRuleTest {
         Map<String, FailureCount> before = Map.of("web", healthy, "db", new FailureCount(20, 20));
         FailureCount more = new FailureCount(5_000, 5_000);
 
-        assertThat(GuardRule.reasonToRevert(before, Map.of("web", healthy, "db", more), 0.05))
+        assertThat(reasonToRevert(before, Map.of("web", healthy, "db", more), 0.05))
                 .isNull();
-        assertThat(GuardRule.reasonToRevert(before, Map.of("web", healthy, "sql", more), 0.05))
+        assertThat(reasonToRevert(before, Map.of("web", healthy, "sql", more), 0.05))
                 .isNull();
     }
 }

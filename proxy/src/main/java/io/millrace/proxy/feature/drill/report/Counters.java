@@ -1,22 +1,23 @@
 package io.millrace.proxy.feature.drill.report;
 
 import io.millrace.gtm.manager.TrafficManager;
-import io.millrace.proxy.backend.pool.FailureCounts;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolCounters;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.Link;
 import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.traffic.accesslog.Ending.Side;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.http.Failure;
-import io.millrace.proxy.traffic.l4.ConnectionFailure;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,15 +29,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnswers) {
-    /** Failures that a client did not cause. Requests that found no endpoint have their own counter. */
-    private static final List<String> FAILURES = Stream.concat(
-                    Stream.of(Failure.values())
-                            .filter(failure -> failure.side() != Side.DOWNSTREAM && failure != Failure.UNAVAILABLE)
-                            .map(Failure::word),
-                    Stream.of(ConnectionFailure.ENDPOINT_GONE, ConnectionFailure.STALLED)
-                            .map(ConnectionFailure::word))
-            .distinct()
-            .toList();
+    /** The outcomes that a drill reports as failed. Covered requests have moved to the cache, and refusals are not its doing. */
+    private static final Set<Outcome> FAILED = Set.of(Outcome.FAILED, Outcome.ABANDONED, Outcome.SHED);
+
+    /** Causes that end a request before an endpoint has it. Requests that found no endpoint have their own counter. */
+    private static final List<Cause> UNASSIGNED = List.of(
+            Failure.QUEUE_FULL.cause(), Failure.QUEUE_TIMEOUT.cause(), Failure.OVERLOADED.cause(), Cause.QUEUED);
 
     static Counters read(TrafficSource source, Predicate<Pool> wanted) {
         Map<String, OfPool> pools = new LinkedHashMap<>();
@@ -79,21 +77,16 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
 
         OfPool(Pool pool) {
             PoolCounters counters = pool.counters();
-            FailureCounts failures = counters.failures();
+            OutcomeSnapshot outcomes = counters.outcomes().snapshot();
             long unavailable = counters.unavailable().sum();
             long replays = counters.replays().sum();
             this.pool = pool;
             routing = pool.routing();
-            failed = unavailable
-                    + failures.serverErrors().sum()
-                    + FAILURES.stream().mapToLong(failures::count).sum();
+            failed = outcomes.count(FAILED);
             retried = replays + counters.connectFailovers().sum();
-            cache = new DrillReport.CacheUse(
-                    counters.cacheServed().sum(), counters.cacheStaleOnError().sum());
-            unassigned = unavailable
-                    + failures.count(Failure.QUEUE_FULL.word())
-                    + failures.count(Failure.QUEUE_TIMEOUT.word())
-                    - replays;
+            cache = new DrillReport.CacheUse(counters.cacheServed().sum(), outcomes.count(Outcome.COVERED));
+            unassigned =
+                    unavailable + UNASSIGNED.stream().mapToLong(outcomes::count).sum() - replays;
             assigned = new long[pool.endpoints().size()];
             for (int place = 0; place < assigned.length; place++) {
                 Endpoint endpoint = pool.endpoints().get(place);

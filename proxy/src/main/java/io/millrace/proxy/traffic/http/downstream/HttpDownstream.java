@@ -7,7 +7,6 @@ import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.outcome.Cause;
-import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
@@ -22,7 +21,6 @@ import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.wire.Refusal;
-import java.util.Locale;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,10 +129,7 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     /** Counts a request that is not served for its syntax or size; it is told in the log once in a while. */
     final void noteRefused(Refusal refusal) {
         counters.refusals().get(refusal).increment();
-        recordRefused(
-                refusal.status(),
-                Ending.By.RULES,
-                new Cause(Outcome.REFUSED, refusal.name().toLowerCase(Locale.ROOT)));
+        recordRefused(refusal.status(), Ending.By.RULES, refusal.cause());
         if (http.badMessageLog().tryTake(worker.coarseNanos())) {
             LOG.info(
                     "listener {}: request of {} refused with {}: {}",
