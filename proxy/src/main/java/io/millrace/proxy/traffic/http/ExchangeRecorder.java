@@ -183,7 +183,7 @@ final class ExchangeRecorder {
     /** The request goes out to this endpoint. */
     void sending(Endpoint to, long nowNanos) {
         endpoint = to;
-        outcome.endpoint(to);
+        outcome.sending(to, nowNanos);
         course.found(to.tally(), nowNanos);
         logEndpoint(to);
         to.exchanges().increment();

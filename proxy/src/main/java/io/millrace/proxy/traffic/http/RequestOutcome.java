@@ -36,6 +36,7 @@ final class RequestOutcome {
     private Cause cause = Cause.SERVED;
     private long begunNanos;
     private long waitingSinceNanos;
+    private long sentNanos;
 
     RequestOutcome(OutcomeCounts listener, DownstreamStream downstream) {
         this.listener = listener;
@@ -48,6 +49,7 @@ final class RequestOutcome {
         endpoint = null;
         cause = Cause.SERVED;
         begunNanos = nowNanos;
+        sentNanos = nowNanos;
         waitingSinceNanos = nowNanos;
     }
 
@@ -67,9 +69,17 @@ final class RequestOutcome {
         fetch = ofFetch;
     }
 
-    /** The time of an upload is not part of the wait. */
+    void sending(Endpoint to, long nowNanos) {
+        endpoint = to;
+        sentNanos = nowNanos;
+    }
+
+    /** The time of an upload is not part of the wait, but the time in the queue before it is. */
     void uploaded(long nowNanos) {
-        waitingSinceNanos = Math.max(waitingSinceNanos, nowNanos);
+        if (nowNanos - sentNanos > 0) {
+            waitingSinceNanos += nowNanos - sentNanos;
+            sentNanos = nowNanos;
+        }
     }
 
     /** Errors are often fast, so only successes show what is usual. */
