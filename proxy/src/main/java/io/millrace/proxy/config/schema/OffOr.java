@@ -34,7 +34,12 @@ public record OffOr(Section section) implements ValueType<Values> {
 
     @Override
     public String expected() {
-        return "off, or " + section.expected();
+        return words() + ", or " + section.expected();
+    }
+
+    /** The words that can stand for the section. */
+    public String words() {
+        return section.keys().stream().anyMatch(Key::required) ? "off" : "on, off";
     }
 
     @Override

@@ -162,7 +162,7 @@ public final class ConfigSpec {
                 .filter(listener -> listener.protocol().speaksHttp())
                 .flatMap(listener -> listener.pools().stream())
                 .collect(Collectors.toSet());
-        OverloadSpec.warn(root, forRequests, reading);
+        OverloadSpec.warn(root, listeners, reading);
         Set<String> layer4 = layer4Pools(listeners);
         ClusterConfig cluster = ClusterSpec.buildOrNull(root.of(CLUSTER));
         Map<String, Duration> sharedFlows = cluster == null ? Map.of() : flows(listeners);

@@ -1,7 +1,9 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.OverloadConfig;
 import io.millrace.proxy.config.Priority;
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.OffOr;
@@ -13,6 +15,8 @@ import io.millrace.proxy.config.schema.Values;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,24 +46,37 @@ public final class OverloadSpec {
     private OverloadSpec() {}
 
     /** Warns of keys that do not do what they suggest, in a file without errors. */
-    static void warn(Values root, Set<String> httpPools, Reading reading) {
+    static void warn(Values root, List<ListenerConfig> listeners, Reading reading) {
+        Set<String> httpPools = poolsOf(listeners, Protocol::speaksHttp);
+        Set<String> streamPools = poolsOf(listeners, protocol -> protocol != Protocol.UDP);
         Set<String> controlled = new HashSet<>();
         for (Located<Values> each : root.items(ConfigSpec.POOLS)) {
             Values pool = each.value();
             if (pool.of(OVERLOAD) == null) {
                 continue;
             }
-            controlled.add(pool.of(PoolSpec.NAME));
-            if (!httpPools.contains(pool.of(PoolSpec.NAME))) {
+            String name = pool.of(PoolSpec.NAME);
+            controlled.add(name);
+            boolean spill = pool.of(OVERLOAD).of(SPILL);
+            // In a TCP pool it only keeps a busy endpoint from failing its health check.
+            boolean keepsBusy = streamPools.contains(name) && pool.of(PoolSpec.HEALTH_CHECK) != null;
+            if (!httpPools.contains(name) && (spill || !keepsBusy)) {
                 reading.warn(
                         pool.located(OVERLOAD).spot(),
-                        "no http or https listener uses this pool, so no limit is learned and nothing is shed;"
+                        "no http or https listener uses this pool, so no limit is learned and nothing is shed or spilled;"
                                 + " to limit TCP connections, set limits.per-endpoint");
-            } else if (pool.of(OVERLOAD).of(SPILL)) {
+            } else if (spill) {
                 warnOfSpill(pool, reading);
             }
         }
         root.items(ConfigSpec.LISTENERS).forEach(listener -> warnOfPriorities(listener.value(), controlled, reading));
+    }
+
+    private static Set<String> poolsOf(List<ListenerConfig> listeners, Predicate<Protocol> wanted) {
+        return listeners.stream()
+                .filter(listener -> wanted.test(listener.protocol()))
+                .flatMap(listener -> listener.pools().stream())
+                .collect(Collectors.toSet());
     }
 
     private static void warnOfSpill(Values pool, Reading reading) {

@@ -16,6 +16,8 @@ class OverloadSpecTest {
             http, pool: p                                   | { spill: true }                                      | primary | without a second tier
             http, pool: p                                   | { spill: true }, failover: { overprovisioning: off } | backup  | two tiers at once
             tcp, pool: p                                    | on                                                   | backup  | nothing is shed
+            tcp, pool: p                                    | on, health-check: { type: tcp }                      | backup  |
+            udp, pool: p                                    | on, health-check: { type: tcp }                      | backup  | nothing is shed
             """)
     void warnsOfWhatHasNoEffect(String listener, String overload, String role, String warning) {
         ConfigReader.Valid read =

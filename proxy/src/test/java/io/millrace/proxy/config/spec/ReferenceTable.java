@@ -32,8 +32,8 @@ public final class ReferenceTable {
 
     private static String linked(ValueType<?> type, String heading) {
         String link = "[these keys](#" + heading.replaceAll("[^\\w-]", "") + ")";
-        if (type instanceof OffOr) {
-            return "off, or " + link;
+        if (type instanceof OffOr offOr) {
+            return offOr.words() + ", or " + link;
         }
         return type == type.section() ? link : cell(type.expected()) + "; see " + link;
     }
