@@ -3,6 +3,7 @@ package io.millrace.proxy.node.reload;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.listener.EntranceFailure;
 import io.millrace.proxy.traffic.wire.Refusal;
 import java.util.Set;
@@ -24,7 +25,7 @@ enum GuardSignal {
     /** Refusals that no policy intends. Cancels too, which rise when very impatient clients meet a hung backend. */
     private static final Set<Cause> LIKE_FAILURES = Stream.of(
                     Stream.of(Cause.CANCELLED, Failure.NO_ROUTE.cause(), Failure.MISDIRECTED.cause()),
-                    Stream.of(Refusal.values()).map(Refusal::cause),
+                    Stream.of(Refusal.values()).map(HttpCounters::cause),
                     Stream.of(EntranceFailure.values())
                             .filter(failure -> failure != EntranceFailure.DENIED)
                             .flatMap(failure -> Stream.ofNullable(failure.causeOrNull())))

@@ -1,15 +1,24 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.wire.Refusal;
+import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What happened on an http listener since it was first configured. Threading: any thread. */
 public final class HttpCounters {
+
+    private static final List<Cause> REFUSED = Arrays.stream(Refusal.values())
+            .map(refusal -> new Cause(Outcome.REFUSED, refusal.name().toLowerCase(Locale.ROOT)))
+            .toList();
 
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private final LongAdder exchanges = new LongAdder();
@@ -32,6 +41,11 @@ public final class HttpCounters {
             adders.put(each, new LongAdder());
         }
         return adders;
+    }
+
+    /** The outcome of a request that is refused for its syntax or size. */
+    public static Cause cause(Refusal refusal) {
+        return REFUSED.get(refusal.ordinal());
     }
 
     public OutcomeCounts outcomes() {

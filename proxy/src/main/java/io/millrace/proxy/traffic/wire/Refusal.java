@@ -1,9 +1,5 @@
 package io.millrace.proxy.traffic.wire;
 
-import io.millrace.proxy.stats.outcome.Cause;
-import io.millrace.proxy.stats.outcome.Outcome;
-import java.util.Locale;
-
 /**
  * Why a message is not forwarded.
  *
@@ -41,7 +37,6 @@ public enum Refusal {
     UNKNOWN_TRANSFER_CODING(501, "transfer coding is not supported"),
     UNKNOWN_MAJOR_VERSION(505, "HTTP version is not supported");
 
-    private final Cause cause = new Cause(Outcome.REFUSED, name().toLowerCase(Locale.ROOT));
     private final int status;
     private final String reason;
 
@@ -63,10 +58,5 @@ public enum Refusal {
     /** A short English phrase for the answer and the log. */
     public String reason() {
         return reason;
-    }
-
-    /** The outcome of a request that is refused for it. */
-    public Cause cause() {
-        return cause;
     }
 }

@@ -129,7 +129,7 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     /** Counts a request that is not served for its syntax or size; it is told in the log once in a while. */
     final void noteRefused(Refusal refusal) {
         counters.refusals().get(refusal).increment();
-        recordRefused(refusal.status(), Ending.By.RULES, refusal.cause());
+        recordRefused(refusal.status(), Ending.By.RULES, HttpCounters.cause(refusal));
         if (http.badMessageLog().tryTake(worker.coarseNanos())) {
             LOG.info(
                     "listener {}: request of {} refused with {}: {}",
