@@ -18,6 +18,7 @@ import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Answers of the admin API as tables. */
 final class Tables {
@@ -95,7 +96,7 @@ final class Tables {
                     tiers(pool),
                     pool.latency() == null ? "" : Words.millis(pool.latency().p50Millis()),
                     Words.p99(pool.latency()),
-                    pool.unavailable(),
+                    Objects.requireNonNullElse(pool.unserved(), pool.unavailable()),
                     condition.words());
         }
         return table.worstFirst().lines();

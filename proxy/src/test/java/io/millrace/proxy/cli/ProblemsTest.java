@@ -82,12 +82,12 @@ class ProblemsTest {
     @Test
     void aPoolWithUnservedClientsIsNotFine() throws CommandFailure {
         StatusReport status = status("""
-                'pools': [{'name': 'old'}, {'name': 'new', 'recent':
+                'pools': [{'name': 'old', 'unavailable': 3}, {'name': 'new', 'unserved': 7, 'recent':
                     {'served': 5, 'abandoned': 1, 'shed': 4, 'problem': 'overloaded', 'severity': 'critical'}}]
                 """);
         List<Line> table = Tables.pools(status.pools());
-        assertThat(table.get(1).text()).matches("new .* overloaded: 10 % abandoned, 40 % shed");
-        assertThat(table.get(2).text()).matches("old .* fine");
+        assertThat(table.get(1).text()).matches("new .* 7 +overloaded: 10 % abandoned, 40 % shed");
+        assertThat(table.get(2).text()).matches("old .* 3 +fine");
     }
 
     @Test

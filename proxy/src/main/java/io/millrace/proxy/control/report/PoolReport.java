@@ -26,6 +26,10 @@ public record PoolReport(
         @JsonPropertyDescription("Requests and connections that no endpoint could serve")
         long unavailable,
 
+        @JsonPropertyDescription(
+                "Requests and connections that failed, were abandoned or were shed; missing in older releases")
+        Long unserved,
+
         @JsonPropertyDescription("Failed connects after which another endpoint was tried")
         long connectFailovers,
 

@@ -53,6 +53,7 @@ import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.node.reload.Reloads;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.sessionsync.table.SessionTable;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -254,6 +256,7 @@ public final class Reporter {
                 tiers(pool, status),
                 zones,
                 unavailable,
+                pool.counters().outcomes().snapshot().count(Set.of(Outcome.FAILED, Outcome.ABANDONED, Outcome.SHED)),
                 pool.counters().connectFailovers().sum(),
                 pool.counters().replays().sum(),
                 LatencyReport.ofOrNull(figures.pool(pool.name())),

@@ -116,7 +116,7 @@ function failedOf(flows) {
 }
 
 /** The share of the last 10 s that failed, was abandoned or was shed. */
-function unservedOf({served = 0, failed = 0, abandoned = 0, covered = 0, shed = 0, refused = 0}) {
+function unservedOf({served = 0, failed = 0, abandoned = 0, covered = 0, shed = 0, refused = 0} = {}) {
   const unserved = failed + abandoned + shed;
   return unserved && unserved / (unserved + served + covered + refused);
 }
@@ -168,7 +168,7 @@ function poolOf(pool, listeners, orders, history) {
       about: 'Its primary zones take their traffic again now, without the rest of their time of waiting.'},
     zones,
     total: endpoints.length,
-    state: pool.mode === 'none' || pool.mode === 'panic' ? 'bad' : worst([{critical: 'bad', warning: 'warn'}[pool.recent.severity], ...zones.map((zone) => zone.state)]),
+    state: pool.mode === 'none' || pool.mode === 'panic' ? 'bad' : worst([{critical: 'bad', warning: 'warn'}[pool.recent?.severity], ...zones.map((zone) => zone.state)]),
     open: sum(endpoints, ({open}) => open),
     half: pool.latency?.p50Millis,
     high,
