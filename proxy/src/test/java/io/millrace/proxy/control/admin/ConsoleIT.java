@@ -99,6 +99,30 @@ public class ConsoleIT {
                 """.formatted(adminPort, one.address(), two.address(), backup.address());
     }
 
+    @Test
+    @Tag("overload")
+    void aZoneWhoseClientsGiveUpIsAProblemAndCountsAsFailed() throws Exception {
+        try (RecordingBackend silent = RecordingBackend.start(BackendScript.silent())) {
+            traffic.close();
+            node.edit(twoZones(0).replace(one.address() + "\", \"" + two.address(), silent.address()));
+            node.change("/reload", "{}");
+            InetSocketAddress web = node.node().addresses("web").get(0);
+            traffic = new Background();
+            traffic.start(() -> {
+                while (!Thread.currentThread().isInterrupted()) {
+                    RawClient client = RawClient.connect(web).send(GET);
+                    client.silentFor(1000);
+                    client.reset();
+                }
+                return null;
+            });
+            browser.await("document.body.textContent.includes('set overload: on')");
+            browser.await(
+                    "[...document.querySelectorAll('.hot')].filter((cell) => cell.textContent.includes('100')).length >= 3");
+            traffic.close();
+        }
+    }
+
     private String page() {
         return "http://127.0.0.1:" + node.admin().address().getPort() + "/";
     }
