@@ -59,7 +59,7 @@ final class GoodputChart {
             line(proxy + GoodputStudy.TUNED, left, zero, colour, "none");
             line(proxy, left, zero, DEFAULTS, "5 3");
             parts.add(text(x + 110, y + 28, "- - defaults", DEFAULTS, "normal"));
-            parts.add(text(x + 180, y + 28, ours ? "— overload: on" : "— tuned by hand", colour, "normal"));
+            parts.add(text(x + 180, y + 28, ours ? "— overload: on" : "— tuned", colour, "normal"));
             bottom = y + PANEL_HEIGHT;
         }
         return bottom;
