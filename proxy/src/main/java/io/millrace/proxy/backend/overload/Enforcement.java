@@ -48,6 +48,7 @@ final class Enforcement {
     /** The latency when the limit took hold; 0 once the first round has been compared with it. */
     long unlimitedNanos;
 
+    long latestNanos;
     boolean clientsLeft;
 
     /** The patience of the clients whose leaving called for the limit; 0 if something else did. */
@@ -71,13 +72,15 @@ final class Enforcement {
         beginMeasuring(answered, nowNanos);
     }
 
-    boolean hasRoom(long nowNanos) {
-        if (permits.count(Math.max(waitNanos, search.usualNanos()), nowNanos) < search.permits()) {
+    /** Urgent requests may go beyond the limit, so that they get through a node that has less than its share of the endpoint. */
+    boolean hasRoom(boolean urgent, long nowNanos) {
+        int inUse = permits.count(Math.max(waitNanos, search.usualNanos()), nowNanos);
+        if (inUse < search.permits()) {
             return true;
         }
         reachedNanos = nowNanos;
         search.onReached();
-        return false;
+        return urgent && phase == Phase.LIMITING && inUse < 2 * search.permits();
     }
 
     boolean unproven() {
@@ -85,10 +88,11 @@ final class Enforcement {
     }
 
     /** Counts a client that has left. Returns whether clients keep leaving although the endpoint responds again. */
-    boolean leavesWithoutQueue(Permit permit) {
+    boolean leavesWithoutQueue(Permit permit, long nowNanos) {
         return unproven()
                 && phase == Phase.LIMITING
                 && permit.issuedNanos - limitingSinceNanos >= 0
+                && nowNanos - permit.issuedNanos > Math.max(3 * latestNanos, patienceNanos / 2)
                 && ++leftWithoutQueue > search.limit();
     }
 

@@ -32,6 +32,7 @@ public final class LearnedLimit {
     private volatile @Nullable QueueDetector detector;
 
     private volatile @Nullable Enforcement enforcement;
+    private volatile boolean hasQueued;
     private volatile boolean excused;
     private volatile long excusedNanos;
     private int lastLimit;
@@ -118,9 +119,9 @@ public final class LearnedLimit {
         }
     }
 
-    public synchronized boolean hasRoom(long nowNanos) {
+    public synchronized boolean hasRoom(boolean urgent, long nowNanos) {
         Enforcement active = active(nowNanos);
-        return active == null || active.hasRoom(nowNanos);
+        return active == null || active.hasRoom(urgent, nowNanos);
     }
 
     /** Returns null if there is no limit. */
@@ -187,7 +188,10 @@ public final class LearnedLimit {
             return;
         }
         permit.abandoned = true;
-        if (late && active.leavesWithoutQueue(permit)) {
+        if (late && !active.permits.overtaken(permit)) {
+            active.search.onTooLate(permit.issuedNanos, nowNanos);
+        }
+        if (late && active.leavesWithoutQueue(permit, nowNanos)) {
             end(active, nowNanos);
             excuseSilence(nowNanos);
         }
@@ -200,8 +204,7 @@ public final class LearnedLimit {
     }
 
     private boolean longPoll(long nanos, long nowNanos) {
-        return enforcement == null
-                && nanos > LONG_POLL_NANOS
+        return !hasQueued && nanos > LONG_POLL_NANOS
                 && nanos > 10 * detector(nowNanos).baseNanos();
     }
 
@@ -209,8 +212,9 @@ public final class LearnedLimit {
 
     private synchronized void onBacklog(Backlog backlog, long nowNanos) {
         if (!enforced(nowNanos)) {
-            double limit = LimitSearch.limitFor(backlog.perSecond(), backlog.serviceNanos());
-            Enforcement active = enforce(Phase.BACKLOG, limit, backlog.serviceNanos(), backlog.kinds(), nowNanos);
+            hasQueued = true;
+            Enforcement active =
+                    enforce(Phase.BACKLOG, backlog.limit(), backlog.serviceNanos(), backlog.kinds(), nowNanos);
             active.waitNanos = backlog.waitNanos();
             active.backlog = backlog;
         }
@@ -239,6 +243,7 @@ public final class LearnedLimit {
         if (success && active.search.queued(latencyNanos)) {
             active.kinds |= kind;
         }
+        active.latestNanos = latencyNanos;
         boolean disproved = success
                 && active.backlog != null
                 && active.backlog.disprovedBy(kind, latencyNanos, nowNanos - active.sinceNanos);

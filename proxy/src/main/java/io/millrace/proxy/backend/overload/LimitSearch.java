@@ -46,6 +46,7 @@ final class LimitSearch {
     private double peak;
     private long baseNanos;
     private long lowestBaseNanos = Long.MAX_VALUE;
+    private long backedOffNanos;
     private int futileProbes;
     private long quickNanos;
     private long usualNanos;
@@ -54,6 +55,7 @@ final class LimitSearch {
     LimitSearch(double limit, long baseNanos, long usualNanos, long nowNanos) {
         this.baseNanos = baseNanos;
         this.usualNanos = usualNanos;
+        this.backedOffNanos = nowNanos;
         setLimit(limit);
         beginRound(nowNanos);
     }
@@ -109,6 +111,23 @@ final class LimitSearch {
         reached = true;
     }
 
+    /** A client has left a request that was still in the endpoint's queue. */
+    void onTooLate(long issuedNanos, long nowNanos) {
+        if (!starting
+                && nowNanos - issuedNanos > usualNanos
+                && issuedNanos - backedOffNanos >= 0
+                && queued(quickNanos)) {
+            backedOffNanos = nowNanos;
+            doubtBase();
+            setLimit(FALLEN * limit);
+            peak = limit;
+        }
+    }
+
+    private void doubtBase() {
+        baseNanos = Math.max(lowestBaseNanos, (long) (FALLEN * baseNanos));
+    }
+
     void raiseByOne() {
         if (reached) {
             reached = false;
@@ -150,7 +169,8 @@ final class LimitSearch {
         lowerBase();
         long delayNanos = quickNanos - baseNanos;
         long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (round.meanNanos() - quickNanos));
-        long serviceNanos = baseNanos + Math.max(0, spreadNanos);
+        // Under a low limit, most of the spread comes from the queue itself.
+        long serviceNanos = baseNanos + (long) (Math.max(0, spreadNanos) * limit / (limit + ENOUGH_SAMPLES));
         double targetNanos = targetDelayNanos(serviceNanos, limit);
         starting &= delayNanos < targetNanos / 2;
         double factor = starting ? 2 : Math.pow((serviceNanos + targetNanos) / (serviceNanos + delayNanos), 0.7);
@@ -183,7 +203,7 @@ final class LimitSearch {
         }
         if (!unchanged && UNCHANGED * quickNanos > baseNanos && lowestBaseNanos < UNCHANGED * baseNanos) {
             // Other nodes keep a queue, which may be what raised the base.
-            baseNanos = Math.max(lowestBaseNanos, (long) (FALLEN * baseNanos));
+            doubtBase();
             roundsToProbe = ROUNDS_PER_PROBE / 6;
         }
         probe = Probe.NONE;

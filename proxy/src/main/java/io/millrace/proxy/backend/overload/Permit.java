@@ -10,6 +10,11 @@ public final class Permit {
 
     boolean abandoned;
 
+    /** Whether its client left before the response. Threading: the request's worker. */
+    public boolean abandoned() {
+        return abandoned;
+    }
+
     Permit(long issuedNanos) {
         this.issuedNanos = issuedNanos;
     }

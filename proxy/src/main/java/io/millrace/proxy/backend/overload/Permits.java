@@ -54,7 +54,7 @@ final class Permits {
         return oldestFirst.size();
     }
 
-    private boolean overtaken(Permit permit) {
+    boolean overtaken(Permit permit) {
         return newestAnsweredNanos - permit.issuedNanos > 0;
     }
 

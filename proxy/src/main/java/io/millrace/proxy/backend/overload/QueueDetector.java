@@ -24,7 +24,7 @@ final class QueueDetector {
      * @param load requests for each response
      * @param floorNanos the latency of the quickest recent response
      */
-    record Backlog(double perSecond, double load, long serviceNanos, long floorNanos, long kinds) {
+    record Backlog(double limit, double load, long serviceNanos, long floorNanos, long kinds) {
 
         /** How long a request that is sent now would take. */
         long waitNanos() {
@@ -56,6 +56,7 @@ final class QueueDetector {
     private static final double SLOW_RISE = 0.1;
     private static final int BASE_SAMPLES = 16;
     private static final int MIN_RISEN_SAMPLES = 2;
+    private static final int HEAVY_LOAD = 4;
     private static final int MAX_LOAD = 20;
     private static final int MIN_EXCESS = 8;
 
@@ -74,12 +75,15 @@ final class QueueDetector {
     // Guarded by `sampling`.
     private final Latencies recent = new Latencies(BASE_SAMPLES);
     private final long[] newestAnsweredNanos = new long[Long.SIZE];
+    private long samples;
+    private final long createdNanos;
     private long baseUpdatedNanos;
     private @Nullable Run run;
 
     QueueDetector(long nowNanos) {
         sampledNanos = nowNanos - SAMPLE_GAP_NANOS;
         baseUpdatedNanos = nowNanos;
+        createdNanos = nowNanos;
         Arrays.fill(newestAnsweredNanos, nowNanos);
     }
 
@@ -155,14 +159,13 @@ final class QueueDetector {
     }
 
     private void learnBase(long latencyNanos, long nowNanos) {
-        long base = baseNanos == 0 ? latencyNanos : baseNanos;
+        long base = baseNanos == 0 || (samples < BASE_SAMPLES && latencyNanos < baseNanos) ? latencyNanos : baseNanos;
         recent.add(latencyNanos);
-        if (recent.size() == BASE_SAMPLES) {
+        if (++samples % BASE_SAMPLES == 0) {
             long quickNanos = recent.quickNanos();
             double rise = (double) (nowNanos - baseUpdatedNanos) / (BASE_MEMORY_NANOS + 100 * base);
             base = quickNanos < base ? quickNanos : base + (long) ((quickNanos - base) * Math.min(rise, 0.5));
             baseUpdatedNanos = nowNanos;
-            recent.clear();
         }
         baseNanos = base;
     }
@@ -173,6 +176,7 @@ final class QueueDetector {
         /** Those since the last one that was about as quick as {@link #lowestNanos}. */
         private final Latencies risen = new Latencies(8);
 
+        private final long beganNanos;
         private Counts beforeRise;
         private Counts rateStart;
         private Counts nextRateStart;
@@ -183,6 +187,7 @@ final class QueueDetector {
 
         Run(long latencyNanos, Counts now) {
             newestSentNanos = now.sentNanos();
+            beganNanos = now.atNanos;
             lowestNanos = latencyNanos;
             beforeRise = now;
             rateStart = now;
@@ -230,6 +235,11 @@ final class QueueDetector {
             if (load <= 1 || excess < byChance || waitNanos - baseNanos < HARMFUL_WAIT_NANOS) {
                 return null;
             }
+            // A queue delays all requests alike. Where most take far longer, the quickest ones vary by chance.
+            if (recent.sorted(recent.size())[recent.size() / 4] > GROWTH * floorNanos
+                    || (risen.size() == MIN_RISEN_SAMPLES && load < HEAVY_LOAD)) {
+                return null;
+            }
             // A queue answers in order, so the requests that were sent between two responses have had theirs too.
             double sentBetween = (now.sentNanos() - rateStart.sentNanos()) * perNano * load;
             if (sentBetween > Math.min((1 + load) / 2, 2) * responses + MIN_EXCESS * Math.min(load - 1, 1)) {
@@ -240,7 +250,10 @@ final class QueueDetector {
                 // The service may just be slowing down. A mild limit tells, and delays little if so.
                 serviceNanos = Math.max(serviceNanos, floorNanos / 2);
             }
-            return new Backlog(perNano * 1e9, load, serviceNanos, floorNanos, kinds);
+            // An endpoint that has queued from the start must empty its queue once, to show its base latency.
+            boolean baseKnown = beganNanos - createdNanos > RATE_WINDOW_NANOS + 2 * lowestNanos;
+            double limit = baseKnown ? LimitSearch.limitFor(perNano * 1e9, serviceNanos) : perNano * serviceNanos / 2;
+            return new Backlog(limit, load, serviceNanos, floorNanos, kinds);
         }
     }
 }

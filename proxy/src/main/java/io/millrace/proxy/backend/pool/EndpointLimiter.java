@@ -154,9 +154,10 @@ public final class EndpointLimiter {
         nowNanos = slot.nowNanos();
         if (slot.state == State.QUEUED) {
             queue.remove(slot);
-            if (slot.waitedNanos(nowNanos) >= SHORT_WAIT_NANOS) {
-                queue.lineOf(slot).countLost();
-            }
+        }
+        boolean unserved = slot.state == State.QUEUED || (slot.permit != null && slot.permit.abandoned());
+        if (unserved && slot.waitedNanos(nowNanos) >= SHORT_WAIT_NANOS) {
+            queue.lineOf(slot).countLost();
         }
         Endpoint held = slot.held;
         slot.held = null;
@@ -229,7 +230,8 @@ public final class EndpointLimiter {
     private boolean hasRoom(EndpointSlot slot, Endpoint endpoint) {
         EndpointLimits limits = current().config().connections().limits();
         return (limits == null || inUse(endpoint.address()) < limits.perEndpoint())
-                && (!needsPermit(slot, endpoint) || endpoint.learnedLimit().hasRoom(nowNanos));
+                && (!needsPermit(slot, endpoint)
+                        || endpoint.learnedLimit().hasRoom(slot.priority == Priority.HIGH, nowNanos));
     }
 
     private boolean needsPermit(EndpointSlot slot, Endpoint endpoint) {

@@ -19,11 +19,16 @@ final class WaitingLine {
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int INTERVALS_TO_STAND = 3;
 
+    /** For so many intervals after it has stood, one bad interval makes it stand again. */
+    private static final int RELAPSE_INTERVALS = 15;
+
     /** Fewer requests than this in an interval are chance. */
     private static final int FEW = 3;
 
     private final TreeSet<EndpointSlot> waiters = new TreeSet<>(Comparator.comparingLong(slot -> slot.sequence));
     private boolean standing;
+    private boolean hasStood;
+    private long stoodNanos;
     private long intervalNanos = MIN_INTERVAL_NANOS;
     private long intervalStartNanos;
     private int intervalsOccupied;
@@ -91,14 +96,21 @@ final class WaitingLine {
             return;
         }
         EndpointSlot oldest = oldest();
-        boolean waitsLong = oldest != null && oldest.waitedNanos(nowNanos) > intervalNanos * 3 / 4;
+        boolean waitsLong = oldest != null && oldest.waitedNanos(nowNanos) > intervalNanos;
         if (provisional || intervalsOccupied < INTERVALS_TO_STAND - 1) {
             burstSize = Math.max(burstSize, waiters.size());
         }
         boolean grows = waitsLong && waiters.size() > burstSize + burstSize / 5 + FEW;
         boolean loses = lost >= Math.max(FEW, joined / 10);
         intervalsOccupied = Math.min(intervalsOccupied + 1, INTERVALS_TO_STAND);
-        standing = standing ? lost > 0 : intervalsOccupied == INTERVALS_TO_STAND && (grows || loses);
+        boolean relapses = hasStood
+                && nowNanos - stoodNanos < RELAPSE_INTERVALS * intervalNanos
+                && (lost > 0 || (oldest != null && oldest.waitedNanos(nowNanos) > intervalNanos / 2));
+        standing = relapses || (intervalsOccupied == INTERVALS_TO_STAND && (grows || loses));
+        if (standing) {
+            hasStood = true;
+            stoodNanos = nowNanos;
+        }
         beginInterval(nowNanos);
     }
 

@@ -43,7 +43,6 @@ final class SimulatedSite {
     private final SplittableRandom random;
     private long nowNanos;
     private long scheduled;
-    private Object period = new Object();
     private final List<Clients> allClients = new ArrayList<>();
 
     /** {@code poolKeys} are those of a pool in YAML's flow style. */
@@ -115,9 +114,8 @@ final class SimulatedSite {
         nowNanos = endNanos;
     }
 
-    /** As {@link #run}, and counts only the requests that begin from now on. */
+    /** As {@link #run}, and counts only the requests that end from now on. */
     void measure(double seconds) {
-        period = new Object();
         allClients.forEach(Clients::resetCounts);
         run(seconds);
     }
@@ -193,7 +191,7 @@ final class SimulatedSite {
 
         void burst(int requests) {
             for (int i = 0; i < requests; i++) {
-                new Request(this).begin();
+                new Request(this, nodes.get(random.nextInt(nodes.size()))).begin();
             }
         }
 
@@ -226,16 +224,16 @@ final class SimulatedSite {
 
     /** Takes the steps of an HTTP exchange. */
     private final class Request implements EndpointSlot.Waiter {
-        private final Node node = nodes.get(random.nextInt(nodes.size()));
+        private final Node node;
         private final LoadReporter load = new LoadReporter();
         private final Passage passage = new Passage();
         private final long begunNanos = nowNanos;
-        private final Object begunIn = period;
         private final Clients clients;
         private EndpointSlot slot;
         private boolean ended;
 
-        Request(Clients clients) {
+        Request(Clients clients, Node node) {
+            this.node = node;
             this.clients = clients;
         }
 
@@ -301,11 +299,9 @@ final class SimulatedSite {
             if (slot != null) {
                 slot.release();
             }
-            if (begunIn.equals(period)) {
-                count.run();
-            }
+            count.run();
             if (clients.closedLoop) {
-                after(ROUND_TRIP, () -> clients.burst(1));
+                after(ROUND_TRIP, () -> new Request(clients, node).begin());
             }
         }
     }
