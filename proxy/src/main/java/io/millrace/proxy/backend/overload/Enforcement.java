@@ -26,6 +26,8 @@ final class Enforcement {
     private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MIN_MEASURING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final int LONG_RUNNING_LEAD = 4;
+
     /** After so many errors in a row, errors raise the limit: nothing else would. */
     private static final int MANY_ERRORS = 16;
 
@@ -58,6 +60,7 @@ final class Enforcement {
     private int leftWithoutQueue;
 
     private long reachedNanos;
+    private long longRunningLead;
     private int errors;
     private long measuredSinceNanos;
     private long answeredBefore;
@@ -81,6 +84,18 @@ final class Enforcement {
         reachedNanos = nowNanos;
         search.onReached();
         return urgent && phase == Phase.LIMITING && inUse < 2 * search.permits();
+    }
+
+    /** Whether a response shows that the backlog was none: it came too soon, or most requests take far longer by nature. */
+    boolean disprovedBy(@Nullable Permit permit, long kind, long latencyNanos, long nowNanos) {
+        if (backlog == null || clientsLeft) {
+            return false;
+        }
+        longRunningLead += backlog.outlastedBy(latencyNanos, nowNanos - sinceNanos) ? 1 : -1;
+        return longRunningLead >= LONG_RUNNING_LEAD
+                || (phase == Phase.BACKLOG
+                        && permit == null
+                        && backlog.disprovedBy(kind, latencyNanos, nowNanos - sinceNanos));
     }
 
     boolean unproven() {

@@ -39,6 +39,10 @@ final class Latencies {
         return sorted(size())[size() / 10];
     }
 
+    long lowerQuartileNanos() {
+        return sorted(size())[size() / 4];
+    }
+
     long meanNanos() {
         return Arrays.stream(ring, 0, size()).sum() / size();
     }

@@ -165,13 +165,14 @@ public final class LearnedLimit {
     }
 
     /** The client has left, or a timeout has ended the wait, while the endpoint had the whole request. */
-    public void onUnanswered(@Nullable Permit permit, long kind, long waitedNanos, long nowNanos) {
+    public void onUnanswered(@Nullable Permit permit, long kind, long queuedNanos, long waitedNanos, long nowNanos) {
         boolean late = waitedNanos >= MIN_PATIENCE_NANOS && detector(nowNanos).delayed(waitedNanos);
         if (enforcement != null) {
             abandon(permit, late, nowNanos);
         }
         if (late && !longPoll(waitedNanos, nowNanos)) {
-            Silence longer = silence.updateAndGet(before -> Silence.plus(before, kind, waitedNanos, nowNanos));
+            Silence longer =
+                    silence.updateAndGet(before -> Silence.plus(before, kind, queuedNanos + waitedNanos, nowNanos));
             if (longer != null && longer.lasts(nowNanos)) {
                 onSilence(longer, nowNanos);
             }
@@ -204,7 +205,8 @@ public final class LearnedLimit {
     }
 
     private boolean longPoll(long nanos, long nowNanos) {
-        return !hasQueued && nanos > LONG_POLL_NANOS
+        return !hasQueued
+                && nanos > LONG_POLL_NANOS
                 && nanos > 10 * detector(nowNanos).baseNanos();
     }
 
@@ -244,13 +246,10 @@ public final class LearnedLimit {
             active.kinds |= kind;
         }
         active.latestNanos = latencyNanos;
-        boolean disproved = success
-                && active.backlog != null
-                && active.backlog.disprovedBy(kind, latencyNanos, nowNanos - active.sinceNanos);
-        if (permit != null && permit.issuedNanos - active.sinceNanos >= 0) {
-            onPermitAnswered(active, permit, latencyNanos, success, nowNanos);
-        } else if (active.phase == Phase.BACKLOG && disproved) {
+        if (success && active.disprovedBy(permit, kind, latencyNanos, nowNanos)) {
             end(active, nowNanos);
+        } else if (permit != null && permit.issuedNanos - active.sinceNanos >= 0) {
+            onPermitAnswered(active, permit, latencyNanos, success, nowNanos);
         } else if (active.phase == Phase.SILENT) {
             active.beginLimiting(nowNanos);
         }

@@ -49,6 +49,7 @@ final class LimitSearch {
     private long backedOffNanos;
     private int futileProbes;
     private long quickNanos;
+    private long meanNanos;
     private long usualNanos;
     private boolean starting = true;
 
@@ -99,7 +100,7 @@ final class LimitSearch {
 
     /** Whether the last round was delayed, and no quicker than {@code earlierNanos}. */
     boolean stillTakes(long earlierNanos) {
-        return quickNanos > UNCHANGED * earlierNanos && queued(quickNanos);
+        return meanNanos > UNCHANGED * earlierNanos && quickNanos > earlierNanos / 2 && queued(quickNanos);
     }
 
     boolean queued(long latencyNanos) {
@@ -155,6 +156,7 @@ final class LimitSearch {
         }
         long earlierNanos = quickNanos;
         quickNanos = round.quickNanos();
+        meanNanos = round.meanNanos();
         usualNanos = Math.max(usualNanos, quickNanos);
         if (probe == Probe.NONE) {
             steer();
@@ -168,9 +170,9 @@ final class LimitSearch {
     private void steer() {
         lowerBase();
         long delayNanos = quickNanos - baseNanos;
-        long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (round.meanNanos() - quickNanos));
+        long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (meanNanos - quickNanos));
         // Under a low limit, most of the spread comes from the queue itself.
-        long serviceNanos = baseNanos + (long) (Math.max(0, spreadNanos) * limit / (limit + ENOUGH_SAMPLES));
+        long serviceNanos = baseNanos + (long) (Math.max(0, spreadNanos) * limit / (limit + 4));
         double targetNanos = targetDelayNanos(serviceNanos, limit);
         starting &= delayNanos < targetNanos / 2;
         double factor = starting ? 2 : Math.pow((serviceNanos + targetNanos) / (serviceNanos + delayNanos), 0.7);
@@ -190,9 +192,9 @@ final class LimitSearch {
         double halved = limit() == 1 ? (double) earlierNanos / quickNanos : (double) quickNanos / earlierNanos;
         roundsToProbe = ROUNDS_PER_PROBE;
         boolean unchanged = halved > UNCHANGED && halved < 1 / FALLEN;
-        boolean noisy = UNCHANGED * round.meanNanos() > quickNanos;
-        futileProbes = unchanged && probe == Probe.AFTER_FALL ? futileProbes + 1 : 0;
-        if (futileProbes > (noisy ? 1 : 0)) {
+        boolean delayed = quickNanos > baseNanos + targetDelayNanos(baseNanos, limit);
+        futileProbes = unchanged && delayed && probe == Probe.AFTER_FALL ? futileProbes + 1 : 0;
+        if (futileProbes > 1) {
             // The requests themselves have become slower.
             futileProbes = 0;
             baseNanos = Math.min(quickNanos, earlierNanos);
@@ -201,7 +203,9 @@ final class LimitSearch {
         } else if (futileProbes == 0 && probe == Probe.AFTER_FALL) {
             peak = limit;
         }
-        if (!unchanged && UNCHANGED * quickNanos > baseNanos && lowestBaseNanos < UNCHANGED * baseNanos) {
+        if (!unchanged
+                && UNCHANGED * quickNanos > baseNanos + (meanNanos - quickNanos) / 2
+                && lowestBaseNanos < UNCHANGED * baseNanos) {
             // Other nodes keep a queue, which may be what raised the base.
             doubtBase();
             roundsToProbe = ROUNDS_PER_PROBE / 6;

@@ -31,9 +31,14 @@ final class QueueDetector {
             return (long) (floorNanos * Math.min(load, MAX_LOAD));
         }
 
+        /** Whether a response belongs to a request that had left the queue long before. */
+        boolean outlastedBy(long latencyNanos, long sinceNanos) {
+            return latencyNanos > Math.max(floorNanos + sinceNanos, 3 * floorNanos);
+        }
+
         /** Whether a response, {@code sinceNanos} later, is too quick to have waited in this queue. */
         boolean disprovedBy(long kind, long latencyNanos, long sinceNanos) {
-            return (kinds & kind) != 0 && latencyNanos < (floorNanos + sinceNanos * (1 - 1 / load)) / GROWTH;
+            return (kinds & kind) != 0 && latencyNanos < (floorNanos + sinceNanos * (1 - 1 / load) / 2) / GROWTH;
         }
     }
 
@@ -181,6 +186,7 @@ final class QueueDetector {
         private Counts rateStart;
         private Counts nextRateStart;
         private long newestSentNanos;
+        private long quartileBeforeNanos;
         private long lowestNanos;
         private long kinds;
         private int credit;
@@ -188,6 +194,7 @@ final class QueueDetector {
         Run(long latencyNanos, Counts now) {
             newestSentNanos = now.sentNanos();
             beganNanos = now.atNanos;
+            quartileBeforeNanos = recent.lowerQuartileNanos();
             lowestNanos = latencyNanos;
             beforeRise = now;
             rateStart = now;
@@ -208,13 +215,15 @@ final class QueueDetector {
             kinds |= kind;
             credit = Math.min(credit + 1, MAX_CREDIT);
             lowestNanos = Math.min(lowestNanos, latencyNanos);
-            if (now.atNanos - nextRateStart.atNanos > RATE_WINDOW_NANOS + 2 * latencyNanos) {
+            if (now.atNanos - nextRateStart.atNanos > RATE_WINDOW_NANOS / 2 + 2 * baseNanos
+                    && now.answered - nextRateStart.answered >= BASE_SAMPLES) {
                 rateStart = nextRateStart;
                 nextRateStart = now;
             }
             if (latencyNanos < GROWTH * lowestNanos) {
                 risen.clear();
                 beforeRise = now;
+                quartileBeforeNanos = recent.lowerQuartileNanos();
                 return null;
             }
             risen.add(latencyNanos);
@@ -236,7 +245,8 @@ final class QueueDetector {
                 return null;
             }
             // A queue delays all requests alike. Where most take far longer, the quickest ones vary by chance.
-            if (recent.sorted(recent.size())[recent.size() / 4] > GROWTH * floorNanos
+            if (recent.lowerQuartileNanos() > GROWTH * floorNanos
+                    || floorNanos < GROWTH * quartileBeforeNanos
                     || (risen.size() == MIN_RISEN_SAMPLES && load < HEAVY_LOAD)) {
                 return null;
             }

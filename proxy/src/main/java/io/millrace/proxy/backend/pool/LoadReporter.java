@@ -51,7 +51,8 @@ public final class LoadReporter {
     /** The endpoint has had the whole request since {@code sentNanos}, and nobody waits for its response any more. */
     public void onUnanswered(long sentNanos, long nowNanos) {
         if (limit != null) {
-            limit.onUnanswered(permit(), kind, connectNanos + nowNanos - sentNanos, nowNanos);
+            long queuedNanos = slot == null ? 0 : slot.waitedNanos(nowNanos);
+            limit.onUnanswered(permit(), kind, queuedNanos, connectNanos + nowNanos - sentNanos, nowNanos);
         }
         end();
     }
