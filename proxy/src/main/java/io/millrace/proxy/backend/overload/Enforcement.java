@@ -26,6 +26,7 @@ final class Enforcement {
     private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MIN_MEASURING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** By how many the long-running responses must outnumber the others to disprove a backlog. */
     private static final int LONG_RUNNING_LEAD = 4;
 
     /** After so many errors in a row, errors raise the limit: nothing else would. */
@@ -48,10 +49,12 @@ final class Enforcement {
     Backlog backlog;
 
     /** The latency when the limit took hold; 0 once the first round has been compared with it. */
-    long unlimitedNanos;
+    private long unlimitedNanos;
 
-    long latestNanos;
-    boolean clientsLeft;
+    private long latestNanos;
+
+    /** Whether clients have left requests that were sent before the limit, which rules out a false alarm. */
+    private boolean clientsLeft;
 
     /** The patience of the clients whose leaving called for the limit; 0 if something else did. */
     long patienceNanos;
@@ -86,8 +89,53 @@ final class Enforcement {
         return urgent && phase == Phase.LIMITING && inUse < 2 * search.permits();
     }
 
+    /** Returns false if the response shows that the limit is not needed. */
+    boolean onResponse(@Nullable Permit permit, long kind, long latencyNanos, boolean success, long nowNanos) {
+        latestNanos = latencyNanos;
+        if (success && disprovedBy(permit, kind, latencyNanos, nowNanos)) {
+            return false;
+        }
+        if (success && search.queued(latencyNanos)) {
+            kinds |= kind;
+        }
+        if (phase == Phase.SILENT) {
+            beginLimiting(nowNanos);
+        }
+        if (permit == null || permit.issuedNanos - sinceNanos < 0) {
+            return true;
+        }
+        boolean telling = permits.answer(permit) && success;
+        countResponse(success);
+        if (phase == Phase.BACKLOG && success) {
+            beginLimiting(nowNanos);
+            unlimitedNanos = clientsLeft || backlog == null ? 0 : latencyNanos;
+        } else if (telling && search.add(permit.issuedNanos, latencyNanos, nowNanos)) {
+            boolean madeNoDifference = unlimitedNanos > 0 && search.stillTakes(unlimitedNanos);
+            unlimitedNanos = 0;
+            return !madeNoDifference;
+        }
+        return true;
+    }
+
+    /**
+     * Returns false if this shows that the limit is not needed.
+     *
+     * @param late whether the client waited longer than the endpoint usually takes
+     */
+    boolean onUnanswered(@Nullable Permit permit, boolean late, long nowNanos) {
+        if (permit == null) {
+            clientsLeft |= late;
+            return true;
+        }
+        permit.abandoned = true;
+        if (late && !permits.overtaken(permit)) {
+            search.onTooLate(permit.issuedNanos, nowNanos);
+        }
+        return !(late && leavesWithoutQueue(permit, nowNanos));
+    }
+
     /** Whether a response shows that the backlog was none: it came too soon, or most requests take far longer by nature. */
-    boolean disprovedBy(@Nullable Permit permit, long kind, long latencyNanos, long nowNanos) {
+    private boolean disprovedBy(@Nullable Permit permit, long kind, long latencyNanos, long nowNanos) {
         if (backlog == null || clientsLeft) {
             return false;
         }
@@ -103,7 +151,7 @@ final class Enforcement {
     }
 
     /** Counts a client that has left. Returns whether clients keep leaving although the endpoint responds again. */
-    boolean leavesWithoutQueue(Permit permit, long nowNanos) {
+    private boolean leavesWithoutQueue(Permit permit, long nowNanos) {
         return unproven()
                 && phase == Phase.LIMITING
                 && permit.issuedNanos - limitingSinceNanos >= 0
@@ -115,7 +163,7 @@ final class Enforcement {
         return nowNanos - reachedNanos > Math.max(MIN_IDLE_NANOS, 10 * search.usualNanos());
     }
 
-    boolean saturated(long nowNanos) {
+    private boolean saturated(long nowNanos) {
         return phase == Phase.LIMITING
                 && !search.starting()
                 && nowNanos - reachedNanos < 2 * search.usualNanos() + MIN_MEASURING_NANOS / 10;
@@ -128,20 +176,27 @@ final class Enforcement {
         search.beginRound(nowNanos);
     }
 
-    void countResponse(boolean success) {
+    private void countResponse(boolean success) {
         errors = success ? 0 : Math.min(errors + 1, MANY_ERRORS);
         if (errors == MANY_ERRORS) {
             search.raiseByOne();
         }
     }
 
-    void beginMeasuring(long answered, long nowNanos) {
+    private void beginMeasuring(long answered, long nowNanos) {
         answeredBefore = answered;
         measuredSinceNanos = nowNanos;
     }
 
-    boolean measuredEnough(long nowNanos) {
-        return nowNanos - measuredSinceNanos > Math.max(MIN_MEASURING_NANOS, 10 * search.usualNanos());
+    /** Returns the responses per second each time that the endpoint has been saturated long enough to tell, and else 0. */
+    double measureSaturation(long answered, long nowNanos) {
+        boolean saturated = saturated(nowNanos);
+        boolean complete = nowNanos - measuredSinceNanos > Math.max(MIN_MEASURING_NANOS, 10 * search.usualNanos());
+        double measured = saturated && complete ? perSecond(answered, nowNanos) : 0;
+        if (complete || (!saturated && phase != Phase.OVERFLOW)) {
+            beginMeasuring(answered, nowNanos);
+        }
+        return measured;
     }
 
     double perSecond(long answered, long nowNanos) {

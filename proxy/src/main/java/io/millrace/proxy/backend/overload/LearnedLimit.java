@@ -22,6 +22,8 @@ public final class LearnedLimit {
     private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long EXCUSED_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    /** Enough requests to notice that a silent endpoint responds again. */
     private static final int SILENT_LIMIT = 2;
 
     private static final long BACKLOG_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -32,7 +34,10 @@ public final class LearnedLimit {
     private volatile @Nullable QueueDetector detector;
 
     private volatile @Nullable Enforcement enforcement;
+
+    /** Whether a growing queue has ever been seen here. Long waits are then no longer taken for long polls. */
     private volatile boolean hasQueued;
+
     private volatile boolean excused;
     private volatile long excusedNanos;
     private int lastLimit;
@@ -181,18 +186,7 @@ public final class LearnedLimit {
 
     private synchronized void abandon(@Nullable Permit permit, boolean late, long nowNanos) {
         Enforcement active = active(nowNanos);
-        if (active == null) {
-            return;
-        }
-        if (permit == null) {
-            active.clientsLeft |= late;
-            return;
-        }
-        permit.abandoned = true;
-        if (late && !active.permits.overtaken(permit)) {
-            active.search.onTooLate(permit.issuedNanos, nowNanos);
-        }
-        if (late && active.leavesWithoutQueue(permit, nowNanos)) {
+        if (active != null && !active.onUnanswered(permit, late, nowNanos)) {
             end(active, nowNanos);
             excuseSilence(nowNanos);
         }
@@ -242,50 +236,25 @@ public final class LearnedLimit {
         if (active == null) {
             return false;
         }
-        if (success && active.search.queued(latencyNanos)) {
-            active.kinds |= kind;
-        }
-        active.latestNanos = latencyNanos;
-        if (success && active.disprovedBy(permit, kind, latencyNanos, nowNanos)) {
+        if (!active.onResponse(permit, kind, latencyNanos, success, nowNanos)) {
             end(active, nowNanos);
-        } else if (permit != null && permit.issuedNanos - active.sinceNanos >= 0) {
-            onPermitAnswered(active, permit, latencyNanos, success, nowNanos);
-        } else if (active.phase == Phase.SILENT) {
-            active.beginLimiting(nowNanos);
-        }
-        return enforced(nowNanos);
-    }
-
-    private void onPermitAnswered(
-            Enforcement active, Permit permit, long latencyNanos, boolean success, long nowNanos) {
-        boolean telling = active.permits.answer(permit) && success;
-        active.countResponse(success);
-        if (active.phase == Phase.SILENT || (active.phase == Phase.BACKLOG && success)) {
-            active.beginLimiting(nowNanos);
-            active.unlimitedNanos = active.clientsLeft || active.backlog == null ? 0 : latencyNanos;
-        } else if (telling && active.search.add(permit.issuedNanos, latencyNanos, nowNanos)) {
-            if (active.unlimitedNanos > 0 && active.search.stillTakes(active.unlimitedNanos)) {
-                // The limit made no difference: the requests have become slower by nature.
-                end(active, nowNanos);
-                return;
-            }
-            active.unlimitedNanos = 0;
+            return false;
         }
         long answered = detector(nowNanos).answered();
         if (active.phase == Phase.OVERFLOW && !active.search.starting()) {
+            // The overflow has made this endpoint queue too.
             long serviceNanos = Math.max(active.search.baseNanos(), active.search.usualNanos() / 2);
-            double limit = Math.max(
-                    active.search.limit(), LimitSearch.limitFor(active.perSecond(answered, nowNanos), serviceNanos));
-            enforce(Phase.BACKLOG, limit, serviceNanos, active.kinds, nowNanos).waitNanos = latencyNanos;
-        } else if (active.phase != Phase.OVERFLOW && !active.saturated(nowNanos)) {
-            active.beginMeasuring(answered, nowNanos);
-        } else if (active.measuredEnough(nowNanos)) {
-            if (active.phase != Phase.OVERFLOW) {
-                double measured = active.perSecond(answered, nowNanos);
-                saturatedPerSecond = saturatedPerSecond == 0 ? measured : (saturatedPerSecond + measured) / 2;
-            }
-            active.beginMeasuring(answered, nowNanos);
+            double limit = LimitSearch.limitFor(active.perSecond(answered, nowNanos), serviceNanos);
+            Enforcement next = enforce(
+                    Phase.BACKLOG, Math.max(limit, active.search.limit()), serviceNanos, active.kinds, nowNanos);
+            next.waitNanos = latencyNanos;
+            return true;
         }
+        double measured = active.measureSaturation(answered, nowNanos);
+        if (measured > 0) {
+            saturatedPerSecond = saturatedPerSecond == 0 ? measured : (saturatedPerSecond + measured) / 2;
+        }
+        return active.phase != Phase.OVERFLOW;
     }
 
     private Enforcement enforce(Phase phase, double limit, long usualNanos, long kinds, long nowNanos) {

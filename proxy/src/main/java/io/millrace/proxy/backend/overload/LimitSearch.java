@@ -194,7 +194,8 @@ final class LimitSearch {
         boolean unchanged = halved > UNCHANGED && halved < 1 / FALLEN;
         boolean delayed = quickNanos > baseNanos + targetDelayNanos(baseNanos, limit);
         futileProbes = unchanged && delayed && probe == Probe.AFTER_FALL ? futileProbes + 1 : 0;
-        if (futileProbes > 1) {
+        boolean obvious = limit() >= MIN_SAMPLES && quickNanos > baseNanos + 2 * targetDelayNanos(baseNanos, limit);
+        if (futileProbes > (obvious ? 0 : 1)) {
             // The requests themselves have become slower.
             futileProbes = 0;
             baseNanos = Math.min(quickNanos, earlierNanos);

@@ -3,6 +3,8 @@ package io.millrace.proxy.traffic.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.millrace.proxy.backend.overload.LimitState;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -225,5 +227,50 @@ final class HttpEndpointLimitIT {
         hold("");
         hold("");
         assertThat(active).hasValue(2);
+    }
+
+    private void startWithPriorities(String poolKeys) throws Exception {
+        node = TestNode.start(
+                config("endpoints: [ FIRST ], overload: on" + poolKeys).replace("pool: app,", """
+                routes: [ { match: { path: /high }, pool: app, priority: high },
+                          { match: { path: /low }, pool: app, priority: low }, { pool: app } ],\
+                """));
+    }
+
+    @Test
+    void withOverloadAHigherPriorityGoesFirstAndDisplacesALowerOne() throws Exception {
+        startWithPriorities(", limits: { per-endpoint: 1, queue: 2 }");
+        hold("");
+        RawClient low = queue(get("/low", ""), 1);
+        RawClient normal = queue(get("/normal", ""), 2);
+        RawClient high = send(get("/high", ""));
+
+        assertThat(low.response().status()).isEqualTo(503);
+        awaitLogged("503 SQ overloaded");
+        letGo.release();
+
+        assertThat(high.response().status()).isEqualTo(200);
+        assertThat(normal.response().status()).isEqualTo(200);
+        assertThat(arrivals).containsExactly("/hold", "/high", "/normal");
+    }
+
+    @Test
+    void aReloadThatTurnsOverloadOffReleasesTheWaiters() throws Exception {
+        startWithPriorities("");
+        node.node()
+                .inForce()
+                .pools()
+                .get(0)
+                .endpoints()
+                .get(0)
+                .learnedLimit()
+                .restore(new LimitState(true, 1, 60_000_000_000L, 0), NanoClock.now());
+        assertThat(node.exchange(get("/", "")).status()).isEqualTo(200);
+        hold("");
+        RawClient waiter = queue(get("/", ""), 1);
+
+        node.reload(config("endpoints: [ FIRST ]"));
+
+        assertThat(waiter.response().status()).isEqualTo(200);
     }
 }

@@ -1,0 +1,267 @@
+package io.millrace.proxy.backend.overload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.backend.overload.SimulatedSite.Clients;
+import io.millrace.proxy.config.Priority;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goodput under overload. Unless a test says otherwise, a backend has 4 workers of 100 ms, and clients leave after 2 s. */
+final class OverloadSimulationTest {
+
+    private static final long SEED = Long.getLong("millrace.test.seed", 1);
+    private static final int HOUR = 3600;
+    private static final int CAPACITY = 40;
+    private static final String ONE = "overload: on, " + SimulatedSite.endpoints(1);
+    private static final String ZONES = "zones: [ { name: a, " + SimulatedSite.endpoints(3)
+            + " }, { name: b, role: backup, endpoints: [ '10.0.1.1:80' ] } ]";
+
+    /** Distributions of the service time, each with a mean of 1. */
+    enum Shape {
+        CONSTANT,
+        EXPONENTIAL,
+        /** 30 % take twelve times as long as the rest. */
+        MIXED;
+
+        ToDoubleFunction<SplittableRandom> times(double seconds) {
+            return random -> seconds
+                    * switch (this) {
+                        case CONSTANT -> random.nextDouble(0.98, 1.02);
+                        case EXPONENTIAL -> random.nextExponential();
+                        case MIXED -> (random.nextDouble() < 0.3 ? 12 : 1) / 4.3;
+                    };
+        }
+    }
+
+    private SimulatedSite site;
+    private Clients normal;
+    private Clients high;
+
+    private void start(int nodes, int workers, String pool) {
+        site = new SimulatedSite(SEED, nodes, workers, pool);
+        normal = site.clients("/", Shape.CONSTANT.times(0.1));
+        high = site.clients("/checkout", Shape.CONSTANT.times(0.1));
+        high.priority = Priority.HIGH;
+    }
+
+    private void offer(double perSecond, double seconds) {
+        normal.rate(0.8 * perSecond);
+        high.rate(0.2 * perSecond);
+        site.run(seconds);
+    }
+
+    private void assertServes(double perSecond, double seconds) {
+        site.measure(seconds);
+        assertThat((normal.served + high.served) / seconds)
+                .as("seed %d: %s", SEED, normal)
+                .isGreaterThan(0.9 * perSecond);
+    }
+
+    @Test
+    void withoutTheKeyNobodyIsServed() {
+        start(1, 4, SimulatedSite.endpoints(1));
+        offer(2 * CAPACITY, 8);
+        site.measure(20);
+        assertThat(normal.servedShare()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3600", "2, 120", "3, 120"})
+    void aBackupWithTwiceItsCapacityServesWhatItCanAndRecovers(int nodes, int seconds) {
+        start(nodes, 4, "overload: on, " + ZONES);
+        offer(2 * CAPACITY, 10);
+        site.failOverTo(3);
+        site.run(8);
+
+        for (int window : new int[] {20, seconds}) {
+            assertServes(CAPACITY, window);
+            assertThat(high.servedShare()).isGreaterThan(0.99);
+            assertThat(normal.shedSeconds / normal.shed).isLessThan(0.5);
+        }
+
+        offer(0.6 * CAPACITY, 10);
+        site.measure(30);
+        assertThat(normal.servedShare()).isOne();
+        offer(0.1 * CAPACITY, 20);
+        assertThat(site.pool().counters().limiter().engaged()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 150, 150", "3, 150, 150", "1, 600, 160", "2, 300, 160"})
+    void spillUsesTheBackupWithoutBuryingIt(int nodes, int offered, int possible) {
+        start(nodes, 4, "overload: { spill: true }, " + ZONES);
+        offer(60, 10);
+        assertThat(site.pool().picksByTier()[1]).isZero();
+        offer(offered, 8);
+        assertServes(possible, 30);
+        assertThat(site.pool().counters().limiter().spilled()).isPositive();
+    }
+
+    @Test
+    void withoutSpillTheBackupStaysIdle() {
+        start(1, 4, "overload: on, " + ZONES);
+        offer(150, 8);
+        assertServes(3 * CAPACITY, 20);
+        assertThat(site.pool().picksByTier()[1]).isZero();
+    }
+
+    @Test
+    void manyEndpointsDoNotBuryTheLastOneWithoutALimit() {
+        start(1, 4, "overload: on, " + SimulatedSite.endpoints(30));
+        offer(15 * CAPACITY, 3);
+        offer(60 * CAPACITY, 8);
+        assertServes(30 * CAPACITY, 5);
+    }
+
+    @Test
+    void lowPriorityIsShedFirst() {
+        start(1, 4, ONE);
+        Clients low = site.clients("/feed", Shape.CONSTANT.times(0.1));
+        low.priority = Priority.LOW;
+        low.rate(60);
+        offer(25, 10);
+        site.measure(60);
+        assertThat(normal.servedShare()).isGreaterThan(0.99);
+        assertThat(low.servedShare()).isBetween(0.15, 0.3);
+    }
+
+    @Test
+    void trafficThatIsAllHighIsStillLimited() {
+        start(1, 4, ONE);
+        high.rate(3 * CAPACITY);
+        site.run(8);
+        assertServes(CAPACITY, 120);
+    }
+
+    @Test
+    void stickyClientsOverloadOnlyTheirOwnEndpoint() {
+        start(1, 4, "overload: on, " + SimulatedSite.endpoints(2));
+        Clients sticky = site.clients("/", Shape.CONSTANT.times(0.1));
+        sticky.sticky = true;
+        sticky.rate(2 * CAPACITY);
+        offer(20, 8);
+        site.measure(60);
+        assertThat(normal.servedShare()).isGreaterThan(0.99);
+        assertThat(sticky.served / 60.0).isGreaterThan(0.85 * CAPACITY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 100})
+    void aFixedLimitIsTheCeiling(int ceiling) {
+        start(1, 4, ONE + ", limits: { per-endpoint: " + ceiling + " }");
+        offer(2 * CAPACITY, 8);
+        assertServes(Math.min(CAPACITY, 10 * ceiling), 30);
+        assertThat((normal.served + high.served) / 30.0).isLessThan(10.1 * ceiling);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aQueueThatIsLongerThanAllPatienceDrains(int nodes) {
+        start(nodes, 4, ONE);
+        site.preload(10 * CAPACITY, 0.1);
+        offer(2 * CAPACITY, 25);
+        assertServes(CAPACITY, 30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theLimitFollowsTheBackend(int nodes) {
+        start(nodes, 4, ONE);
+        normal.rate(200);
+        site.run(30);
+        assertThat(site.limits().stream()
+                        .mapToDouble(LimitState::saturatedPerSecond)
+                        .sum())
+                .isBetween(0.85 * CAPACITY, 1.15 * CAPACITY);
+
+        normal.cost = Shape.CONSTANT.times(0.3);
+        site.run(10);
+        assertServes(CAPACITY / 3.0, 60);
+
+        site.workers(100);
+        site.run(15);
+        assertServes(200, 10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/, 20, 200", "/ping, 0.001, 200", "/, 0.001, 404"})
+    void requestsThatNeedNoWorkerDoNotMisleadTheLimit(String path, double seconds, int status) {
+        start(1, 4, ONE);
+        Clients others = site.clients(path, random -> seconds);
+        others.needsWorker = false;
+        others.patience = 60;
+        others.status = status;
+        others.rate(4);
+        offer(2 * CAPACITY, 10);
+        assertServes(CAPACITY, 60);
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void spillHoldsForAnHour(int nodes) {
+        start(nodes, 4, "overload: { spill: true }, " + ZONES);
+        offer(150, 8);
+        assertServes(150, HOUR);
+    }
+
+    /** Clients of a service that takes more than 100 ms are as much more patient, and it has as much longer to settle. */
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({
+        "0.002, CONSTANT, 1, 1.25, 1, 3600",
+        "0.002, EXPONENTIAL, 1, 2, 3, 3600",
+        "0.002, MIXED, 1, 10, 2, 3600",
+        "0.002, CONSTANT, 500, 1.25, 3, 10", // An hour would be a billion requests.
+        "0.02, MIXED, 8, 3, 2, 3600",
+        "0.1, CONSTANT, 1, 10, 1, 3600",
+        "0.1, EXPONENTIAL, 1, 2, 1, 3600",
+        "0.1, CONSTANT, 4, 2, 3, 3600",
+        "0.1, CONSTANT, 4, 10, 3, 3600",
+        "0.1, EXPONENTIAL, 4, 1.25, 2, 3600",
+        "0.1, MIXED, 4, 10, 1, 3600",
+        "0.1, EXPONENTIAL, 40, 2, 3, 3600",
+        "0.5, MIXED, 100, 5, 2, 3600",
+        "2, CONSTANT, 1, 2, 1, 3600",
+        "2, EXPONENTIAL, 8, 10, 3, 3600",
+        "2, CONSTANT, 500, 10, 1, 3600",
+        "2, EXPONENTIAL, 500, 1.25, 2, 3600",
+        "2, MIXED, 500, 2, 3, 3600"
+    })
+    void holdsTheTargets(double service, Shape shape, int workers, double load, int nodes, int seconds) {
+        overload(service, shape, workers, load, nodes);
+        assertServes(workers / service, seconds);
+        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(0.99);
+    }
+
+    /** Each node keeps at least one request at the endpoint, so the queue there is longer and some high requests come too late. */
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({"CONSTANT, 10", "EXPONENTIAL, 2", "MIXED, 1.25"})
+    void threeNodesShareASingleWorker(Shape shape, double load) {
+        overload(0.1, shape, 1, load, 3);
+        assertServes(10, HOUR);
+        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(0.93);
+    }
+
+    private void overload(double service, Shape shape, int workers, double load, int nodes) {
+        start(nodes, workers, ONE);
+        double scale = Math.max(1, service / 0.1);
+        double capacity = workers / service;
+        for (Clients clients : List.of(normal, high)) {
+            clients.cost = shape.times(service);
+            clients.patience = 2 * scale;
+        }
+        offer(capacity / 2, 3 * scale);
+        high.rate(0.4 * capacity);
+        normal.rate((load - 0.4) * capacity);
+        site.run(8 * scale);
+    }
+}
