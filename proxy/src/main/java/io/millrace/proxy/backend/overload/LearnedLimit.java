@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LearnedLimit {
 
-    private static final long MIN_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A client that leaves sooner says nothing about the endpoint. */
+    public static final long MIN_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A client that waits longer than this, and than ten base latencies, is taken for a long poll. */
     private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(15);

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.LoadReporter;
 import io.millrace.proxy.backend.pool.Pool;
@@ -393,6 +394,13 @@ public final class BackendCall {
         endAttempt();
         bond.end();
         search.releaseSlot();
+    }
+
+    /** A FIN long after the request is a client that has given up. One right behind it may be a half-close. */
+    void onClientInputEnded() {
+        if (exchange.ageNanos() >= LearnedLimit.MIN_PATIENCE_NANOS) {
+            endAttempt();
+        }
     }
 
     private void endAttempt() {

@@ -532,6 +532,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void onClientInputEnded() {
         if (state != State.IDLE && state != State.RESPONDING && !answering()) {
             recorder.outcome.inputEnded(phase(), worker.nowNanos());
+            backend.onClientInputEnded();
         }
     }
 

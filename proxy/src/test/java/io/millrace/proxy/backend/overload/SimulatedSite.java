@@ -61,6 +61,7 @@ final class SimulatedSite {
         }
         pool().endpoints().forEach(endpoint -> backends.add(new Backend(workers)));
         tick();
+        leave();
     }
 
     static String endpoints(int count) {
@@ -129,6 +130,18 @@ final class SimulatedSite {
         after(0.05, this::tick);
     }
 
+    /** One timer for all clients is much cheaper than one for each. */
+    private void leave() {
+        for (Clients clients : allClients) {
+            while (!clients.open.isEmpty()
+                    && (clients.open.peek().ended
+                            || nowNanos - clients.open.peek().begunNanos >= clients.patience * 1e9)) {
+                clients.open.poll().end(() -> clients.left++);
+            }
+        }
+        after(0.01, this::leave);
+    }
+
     private final class Backend {
         private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
         private int workers;
@@ -173,6 +186,7 @@ final class SimulatedSite {
         double servedSeconds;
         double shedSeconds;
 
+        private final ArrayDeque<Request> open = new ArrayDeque<>();
         private final long kind;
         private Object stream = new Object();
 
@@ -238,7 +252,7 @@ final class SimulatedSite {
         }
 
         void begin() {
-            after(clients.patience, () -> end(() -> clients.left++));
+            clients.open.add(this);
             if (node.pool.limited() || node.pool.counters().limiter().engaged()) {
                 slot = new EndpointSlot(node.worker, node.pool, this, clients.priority, clients.kind);
             }
