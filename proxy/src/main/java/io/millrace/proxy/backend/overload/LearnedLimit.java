@@ -60,12 +60,12 @@ public final class LearnedLimit {
     /** Continues from what another process, or an earlier endpoint at the same address, has learned. */
     public synchronized void restore(LimitState learned, long nowNanos) {
         lastLimit = learned.limit();
-        saturatedPerSecond = learned.saturatedPerSecond();
         detector(nowNanos).restart(learned.baseNanos());
         enforcement = null;
         if (learned.enforced()) {
             enforce(Phase.LIMITING, learned.limit(), 2 * learned.baseNanos(), RequestKinds.ALL, nowNanos);
         }
+        saturatedPerSecond = learned.saturatedPerSecond();
     }
 
     /**
@@ -263,6 +263,9 @@ public final class LearnedLimit {
         LimitSearch search = new LimitSearch(limit, queues.baseNanos(), usualNanos, nowNanos);
         Enforcement next = new Enforcement(phase, search, kinds, queues.answered(), nowNanos);
         enforcement = next;
+        if (phase != Phase.OVERFLOW) {
+            saturatedPerSecond = 0;
+        }
         return next;
     }
 

@@ -9,6 +9,7 @@ import io.millrace.proxy.config.EndpointLimits;
 import io.millrace.proxy.config.Priority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,12 +56,12 @@ public final class EndpointLimiter {
 
     private @Nullable Pool current;
     private long enqueued;
-    private final long[] shed = new long[Priority.values().length];
+    private final Map<Priority, Long> shed = new EnumMap<>(Priority.class);
     private long spilled;
 
     /** How many requests {@code overload} has turned away. */
     public synchronized long shed(Priority priority) {
-        return shed[priority.ordinal()];
+        return shed.getOrDefault(priority, 0L);
     }
 
     /** How many requests have gone to a later tier because the active one was full. */
@@ -379,7 +380,7 @@ public final class EndpointLimiter {
 
     private void countShed(EndpointSlot slot) {
         if (controlled(slot) && slot.mayWait()) {
-            shed[slot.priority.ordinal()]++;
+            shed.merge(slot.priority, 1L, Long::sum);
         }
     }
 

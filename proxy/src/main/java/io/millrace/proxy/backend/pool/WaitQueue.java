@@ -2,7 +2,6 @@ package io.millrace.proxy.backend.pool;
 
 import io.millrace.proxy.config.Priority;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -19,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class WaitQueue {
 
+    private static final List<Priority> HIGHEST_FIRST = List.of(Priority.values());
+
     private final List<WaitingLine> unpinned = newLines();
     private final Map<InetSocketAddress, List<WaitingLine>> pinned = new HashMap<>();
     private int size;
 
     private static List<WaitingLine> newLines() {
-        return Arrays.stream(Priority.values())
-                .map(priority -> new WaitingLine())
-                .toList();
+        return HIGHEST_FIRST.stream().map(priority -> new WaitingLine()).toList();
     }
 
     int size() {
@@ -42,7 +41,7 @@ final class WaitQueue {
         List<WaitingLine> lines = slot.pinnedTo == null
                 ? unpinned
                 : pinned.computeIfAbsent(slot.pinnedTo.address(), address -> newLines());
-        return lines.get(slot.priority.ordinal());
+        return lines.get(HIGHEST_FIRST.indexOf(slot.priority));
     }
 
     void add(EndpointSlot slot, long nowNanos) {
@@ -86,7 +85,7 @@ final class WaitQueue {
     /** The waiter that makes room in a full queue: the oldest of a lower priority, or of the newcomer's own line if that stands. */
     @Nullable
     EndpointSlot displacedBy(EndpointSlot newcomer) {
-        for (int priority = unpinned.size() - 1; priority > newcomer.priority.ordinal(); priority--) {
+        for (int priority = unpinned.size() - 1; priority > HIGHEST_FIRST.indexOf(newcomer.priority); priority--) {
             EndpointSlot found = unpinned.get(priority).oldest();
             Iterator<List<WaitingLine>> others = pinned.values().iterator();
             while (found == null && others.hasNext()) {

@@ -73,7 +73,7 @@ final class OverloadSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 3600", "2, 120", "3, 120"})
+    @CsvSource({"1, 120", "2, 60", "3, 60"})
     void aBackupWithTwiceItsCapacityServesWhatItCanAndRecovers(int nodes, int seconds) {
         start(nodes, 4, "overload: on, " + ZONES);
         offer(2 * CAPACITY, 10);
@@ -112,6 +112,7 @@ final class OverloadSimulationTest {
         assertThat(site.pool().picksByTier()[1]).isZero();
     }
 
+    @Tag("overload")
     @Test
     void manyEndpointsDoNotBuryTheLastOneWithoutALimit() {
         start(1, 4, "overload: on, " + SimulatedSite.endpoints(30));
@@ -223,6 +224,7 @@ final class OverloadSimulationTest {
         "0.02, MIXED, 8, 3, 2, 3600",
         "0.1, CONSTANT, 1, 10, 1, 3600",
         "0.1, EXPONENTIAL, 1, 2, 1, 3600",
+        "0.1, CONSTANT, 4, 2, 1, 3600",
         "0.1, CONSTANT, 4, 2, 3, 3600",
         "0.1, CONSTANT, 4, 10, 3, 3600",
         "0.1, EXPONENTIAL, 4, 1.25, 2, 3600",
