@@ -157,7 +157,7 @@ public final class LearnedLimit {
         Silence broken = silence.get();
         if (broken != null) {
             silence.set(null);
-            if (enforcement == null && broken.requests() > 1 && !queues.delayed(latencyNanos)) {
+            if (enforcement == null && broken.requests() > 1 && latencyNanos < broken.patienceNanos() / 2) {
                 excuseSilence(nowNanos);
             }
         }
@@ -172,7 +172,8 @@ public final class LearnedLimit {
 
     /** The client has left, or a timeout has ended the wait, while the endpoint had the whole request. */
     public void onUnanswered(@Nullable Permit permit, long kind, long queuedNanos, long waitedNanos, long nowNanos) {
-        boolean late = waitedNanos >= MIN_PATIENCE_NANOS && detector(nowNanos).delayed(waitedNanos);
+        boolean late = waitedNanos >= MIN_PATIENCE_NANOS
+                && waitedNanos > detector(nowNanos).baseNanos();
         if (enforcement != null) {
             abandon(permit, late, nowNanos);
         }
@@ -223,7 +224,8 @@ public final class LearnedLimit {
             return;
         }
         if (active == null || active.phase == Phase.OVERFLOW || active.phase == Phase.LIMITING) {
-            active = enforce(Phase.SILENT, SILENT_LIMIT, usualNanos(nowNanos), 0, nowNanos);
+            int limit = 3 * detector(nowNanos).baseNanos() > seen.patienceNanos() ? 1 : SILENT_LIMIT;
+            active = enforce(Phase.SILENT, limit, usualNanos(nowNanos), 0, nowNanos);
             active.waitNanos = seen.patienceNanos();
             active.patienceNanos = seen.patienceNanos();
         }

@@ -30,6 +30,11 @@ final class LimitSearch {
     /** A limit that falls to this part of its peak calls for a probe. */
     private static final double FALLEN = 0.7;
 
+    /** When clients leave the endpoint's queue, the limit falls to this part and then grows only slowly in each round. */
+    private static final double BACK_OFF = 0.8;
+
+    private static final double REGROWTH = 1.03;
+
     private enum Probe {
         NONE,
         ROUTINE,
@@ -44,6 +49,7 @@ final class LimitSearch {
 
     private double limit;
     private double peak;
+    private double ceiling = MAX_LIMIT;
     private long baseNanos;
     private long lowestBaseNanos = Long.MAX_VALUE;
     private long backedOffNanos;
@@ -114,13 +120,15 @@ final class LimitSearch {
 
     /** A client has left a request that was still in the endpoint's queue. */
     void onTooLate(long issuedNanos, long nowNanos) {
-        if (!starting
-                && nowNanos - issuedNanos > usualNanos
-                && issuedNanos - backedOffNanos >= 0
-                && queued(quickNanos)) {
+        long waitedNanos = nowNanos - issuedNanos;
+        // Where patience is short of a few latencies, the responses that remain show no queue.
+        boolean byQueue = quickNanos > 0 && (waitedNanos < 3 * usualNanos || (!starting && queued(quickNanos)));
+        if (byQueue && waitedNanos > usualNanos && issuedNanos - backedOffNanos >= 0) {
+            starting = false;
             backedOffNanos = nowNanos;
             doubtBase();
-            setLimit(FALLEN * limit);
+            setLimit(BACK_OFF * limit);
+            ceiling = limit;
             peak = limit;
         }
     }
@@ -132,6 +140,7 @@ final class LimitSearch {
     void raiseByOne() {
         if (reached) {
             reached = false;
+            ceiling = MAX_LIMIT;
             setLimit(limit + 1);
         }
     }
@@ -168,7 +177,15 @@ final class LimitSearch {
     }
 
     private void steer() {
+        boolean stillDraining = starting && baseNanos - quickNanos > meanNanos / 2;
         lowerBase();
+        if (stillDraining) {
+            setLimit(limit / 2);
+            return;
+        }
+        // A base that was raised has to prove itself again now and then.
+        baseNanos = Math.max(lowestBaseNanos, baseNanos - baseNanos / 64);
+        ceiling = Math.min(REGROWTH * ceiling, MAX_LIMIT);
         long delayNanos = quickNanos - baseNanos;
         long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (meanNanos - quickNanos));
         // Under a low limit, most of the spread comes from the queue itself.
@@ -226,7 +243,7 @@ final class LimitSearch {
     }
 
     private void setLimit(double next) {
-        limit = Math.max(1, Math.min(next, MAX_LIMIT));
+        limit = Math.max(1, Math.min(next, ceiling));
         peak = starting ? limit : Math.max(peak, (peak + limit) / 2);
     }
 }

@@ -80,6 +80,10 @@ final class QueueDetector {
     // Guarded by `sampling`.
     private final Latencies recent = new Latencies(BASE_SAMPLES);
     private final long[] newestAnsweredNanos = new long[Long.SIZE];
+
+    /** The latency at which a slow rise last called for a limit; 0 once a response has been prompt again. */
+    private long testedNanos;
+
     private long samples;
     private final long createdNanos;
     private long baseUpdatedNanos;
@@ -115,8 +119,13 @@ final class QueueDetector {
         restarted = true;
     }
 
-    boolean delayed(long latencyNanos) {
-        return latencyNanos > baseNanos * 3 / 2 + NOTICEABLE_DELAY_NANOS;
+    private boolean delayed(long latencyNanos) {
+        return latencyNanos > clearlyAbove(baseNanos) + NOTICEABLE_DELAY_NANOS;
+    }
+
+    /** The margin is smaller for a long latency, which may be close to the clients' patience already. */
+    private static long clearlyAbove(long nanos) {
+        return Math.min((long) (GROWTH * nanos), nanos + nanos / 10 + NOTICEABLE_DELAY_NANOS);
     }
 
     @Nullable
@@ -137,6 +146,7 @@ final class QueueDetector {
                 return null;
             }
             if (!delayed(latencyNanos)) {
+                testedNanos = 0;
                 run = run != null && run.survivesQuick(kind) ? run : null;
                 return null;
             }
@@ -220,7 +230,7 @@ final class QueueDetector {
                 rateStart = nextRateStart;
                 nextRateStart = now;
             }
-            if (latencyNanos < GROWTH * lowestNanos) {
+            if (latencyNanos < clearlyAbove(lowestNanos)) {
                 risen.clear();
                 beforeRise = now;
                 quartileBeforeNanos = recent.lowerQuartileNanos();
@@ -246,7 +256,7 @@ final class QueueDetector {
             }
             // A queue delays all requests alike. Where most take far longer, the quickest ones vary by chance.
             if (recent.lowerQuartileNanos() > GROWTH * floorNanos
-                    || floorNanos < GROWTH * quartileBeforeNanos
+                    || floorNanos < clearlyAbove(quartileBeforeNanos)
                     || (risen.size() == MIN_RISEN_SAMPLES && load < HEAVY_LOAD)) {
                 return null;
             }
@@ -258,10 +268,14 @@ final class QueueDetector {
             long serviceNanos = baseNanos + meanNanos - floorNanos;
             if (floorNanos - beforeRise.latencyNanos < SLOW_RISE * (now.atNanos - beforeRise.atNanos)) {
                 // The service may just be slowing down. A mild limit tells, and delays little if so.
+                if (floorNanos < 3 * testedNanos) {
+                    return null;
+                }
+                testedNanos = floorNanos;
                 serviceNanos = Math.max(serviceNanos, floorNanos / 2);
             }
             // An endpoint that has queued from the start must empty its queue once, to show its base latency.
-            boolean baseKnown = beganNanos - createdNanos > RATE_WINDOW_NANOS + 2 * lowestNanos;
+            boolean baseKnown = beganNanos - createdNanos > RATE_WINDOW_NANOS + 5 * lowestNanos;
             double limit = baseKnown ? LimitSearch.limitFor(perNano * 1e9, serviceNanos) : perNano * serviceNanos / 2;
             return new Backlog(limit, load, serviceNanos, floorNanos, kinds);
         }

@@ -375,7 +375,7 @@ public final class EndpointLimiter {
         line.review(usualNanos, limit.provisional(nowNanos), nowNanos);
         return line.standing()
                 && !limit.unproven(nowNanos)
-                && slot.waitedNanos(nowNanos) >= Math.max(SHORT_WAIT_NANOS, usualNanos);
+                && slot.waitedNanos(nowNanos) >= SHORT_WAIT_NANOS + usualNanos / 3;
     }
 
     private void countShed(EndpointSlot slot) {

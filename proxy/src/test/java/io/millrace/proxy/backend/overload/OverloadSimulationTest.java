@@ -121,6 +121,16 @@ final class OverloadSimulationTest {
         assertServes(30 * CAPACITY, 5);
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {0.5, 1})
+    void theQueueStaysWithinThePatienceOfClientsOfASlowService(double seconds) {
+        start(1, 40, ONE);
+        normal.cost = Shape.CONSTANT.times(seconds);
+        normal.rate(80 / seconds);
+        site.run(30);
+        assertServes(40 / seconds, 60);
+    }
+
     @Test
     void lowPriorityIsShedFirst() {
         start(1, 4, ONE);
@@ -163,11 +173,11 @@ final class OverloadSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void aQueueThatIsLongerThanAllPatienceDrains(int nodes) {
+    @CsvSource({"1, 1", "2, 1.5", "1, 1.87", "1, 10", "3, 10"})
+    void aQueueFromBeforeTheStartDrains(int nodes, double seconds) {
         start(nodes, 4, ONE);
-        site.preload(10 * CAPACITY, 0.1);
-        offer(2 * CAPACITY, 25);
+        site.preload((int) (seconds * CAPACITY), 0.1);
+        offer(2 * CAPACITY, 15 + seconds);
         assertServes(CAPACITY, 30);
     }
 
@@ -213,14 +223,15 @@ final class OverloadSimulationTest {
         assertServes(150, HOUR);
     }
 
-    /** Clients of a service that takes more than 100 ms are as much more patient, and it has as much longer to settle. */
+    /** Clients of a service that takes more than 100 ms are as much more patient, and it has as much longer to settle.
+     * Two cases are short, because their hour would be 18 million and a billion requests. */
     @Tag("overload")
     @ParameterizedTest
     @CsvSource({
         "0.002, CONSTANT, 1, 1.25, 1, 3600",
         "0.002, EXPONENTIAL, 1, 2, 3, 3600",
-        "0.002, MIXED, 1, 10, 2, 3600",
-        "0.002, CONSTANT, 500, 1.25, 3, 10", // An hour would be a billion requests.
+        "0.002, MIXED, 1, 10, 2, 300",
+        "0.002, CONSTANT, 500, 1.25, 3, 3",
         "0.02, MIXED, 8, 3, 2, 3600",
         "0.1, CONSTANT, 1, 10, 1, 3600",
         "0.1, EXPONENTIAL, 1, 2, 1, 3600",
