@@ -80,7 +80,8 @@ final class Enforcement {
 
     /** Urgent requests may go beyond the limit, so that they get through a node that has less than its share of the endpoint. */
     boolean hasRoom(boolean urgent, long nowNanos) {
-        int inUse = permits.count(Math.max(waitNanos, search.usualNanos()), nowNanos);
+        boolean drained = phase == Phase.BACKLOG && nowNanos - sinceNanos > waitNanos;
+        int inUse = permits.count(Math.max(drained ? 0 : waitNanos, search.usualNanos()), nowNanos);
         if (inUse < search.permits()) {
             return true;
         }

@@ -31,6 +31,7 @@ final class WaitingLine {
     private long stoodNanos;
     private long intervalNanos = MIN_INTERVAL_NANOS;
     private long intervalStartNanos;
+    private long occupiedSinceNanos;
     private int intervalsOccupied;
 
     /** The most that waited at first. A burst, or a fixed number of clients, does not grow beyond it. */
@@ -68,6 +69,7 @@ final class WaitingLine {
             standing &= nowNanos - intervalStartNanos < 2 * intervalNanos;
             intervalsOccupied = 0;
             burstSize = 0;
+            occupiedSinceNanos = nowNanos;
             if (!standing) {
                 beginInterval(nowNanos);
             }
@@ -92,7 +94,8 @@ final class WaitingLine {
      */
     void review(long usualNanos, boolean provisional, long nowNanos) {
         intervalNanos = Math.max(MIN_INTERVAL_NANOS, 2 * usualNanos);
-        if (nowNanos - intervalStartNanos < intervalNanos) {
+        boolean loses = lost >= Math.max(FEW, joined / 10);
+        if (nowNanos - intervalStartNanos < (loses ? MIN_INTERVAL_NANOS : intervalNanos)) {
             return;
         }
         EndpointSlot oldest = oldest();
@@ -101,12 +104,13 @@ final class WaitingLine {
             burstSize = Math.max(burstSize, waiters.size());
         }
         boolean grows = waitsLong && waiters.size() > burstSize + burstSize / 5 + FEW;
-        boolean loses = lost >= Math.max(FEW, joined / 10);
         intervalsOccupied = Math.min(intervalsOccupied + 1, INTERVALS_TO_STAND);
         boolean relapses = hasStood
                 && nowNanos - stoodNanos < RELAPSE_INTERVALS * intervalNanos
                 && (lost > 0 || (oldest != null && oldest.waitedNanos(nowNanos) > intervalNanos / 2));
-        standing = relapses || (intervalsOccupied == INTERVALS_TO_STAND && (grows || loses));
+        standing = relapses
+                || (intervalsOccupied == INTERVALS_TO_STAND && grows)
+                || (loses && nowNanos - occupiedSinceNanos >= INTERVALS_TO_STAND * MIN_INTERVAL_NANOS);
         if (standing) {
             hasStood = true;
             stoodNanos = nowNanos;

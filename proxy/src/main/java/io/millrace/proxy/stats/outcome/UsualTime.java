@@ -26,6 +26,7 @@ public final class UsualTime {
     private static final long MAX_GROWTH_STEP_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long LONG_POLL_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final int WARM_UP_SAMPLES = 16;
+    private static final int MANY_IN_A_ROW = 5;
     private static final int MEAN_SAMPLES = 64;
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -39,6 +40,9 @@ public final class UsualTime {
 
     /** When the newest request that has a response began to wait. */
     private volatile long newestServedNanos = NEVER;
+
+    /** Clients that left after more than the usual time, since the last response within it. */
+    private final AtomicLong leftInARow = new AtomicLong();
 
     private volatile long longPollNanos;
     private volatile long longPollSeenNanos;
@@ -58,6 +62,9 @@ public final class UsualTime {
                 && endpoint.overtook(sinceNanos, nowNanos)) {
             longPollNanos = waitNanos;
             longPollSeenNanos = nowNanos;
+        }
+        if (leftInARow.get() > 0 && waitNanos <= usualNanos) {
+            leftInARow.set(0);
         }
         noteServed(sinceNanos);
         endpoint.noteServed(sinceNanos);
@@ -89,7 +96,11 @@ public final class UsualTime {
     public boolean left(@Nullable UsualTime endpoint, long sinceNanos, boolean atDeadline, long nowNanos) {
         long waitNanos = nowNanos - sinceNanos;
         long usual = nanos();
-        if (waitNanos < Math.max(atDeadline ? 0 : MIN_WAIT_NANOS, OVERDUE_FACTOR * usual)) {
+        if (waitNanos < Math.max(atDeadline ? 0 : MIN_WAIT_NANOS, usual)) {
+            return false;
+        }
+        if (waitNanos < OVERDUE_FACTOR * usual
+                && (overtook(sinceNanos, nowNanos) || leftInARow.incrementAndGet() < MANY_IN_A_ROW)) {
             return false;
         }
         boolean mayBeLongPoll =

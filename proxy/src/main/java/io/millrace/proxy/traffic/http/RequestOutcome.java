@@ -34,6 +34,7 @@ final class RequestOutcome {
     private @Nullable RequestOutcome fetch;
 
     private Cause cause = Cause.SERVED;
+    private boolean gone;
     private long begunNanos;
     private long waitingSinceNanos;
     private long sentNanos;
@@ -48,6 +49,7 @@ final class RequestOutcome {
         pool = null;
         endpoint = null;
         cause = Cause.SERVED;
+        gone = false;
         begunNanos = nowNanos;
         sentNanos = nowNanos;
         waitingSinceNanos = nowNanos;
@@ -85,7 +87,7 @@ final class RequestOutcome {
     /** Errors are often fast, so only successes show what is usual. */
     void backendSucceeded(long nowNanos) {
         Endpoint from = endpoint();
-        if (route != null && from != null) {
+        if (route != null && from != null && !gone) {
             route.usualTime().responded(from.tally().usualTime(), waitingSinceNanos, nowNanos);
         }
     }
@@ -129,6 +131,7 @@ final class RequestOutcome {
      * a client that has left. It counts now, because the response may never come.
      */
     void inputEnded(Ending.Phase phase, long nowNanos) {
+        gone = nowNanos - waitingSinceNanos >= UsualTime.MIN_WAIT_NANOS;
         Cause left = leaving(phase, nowNanos);
         if (left.outcome() == Outcome.ABANDONED) {
             count(left);

@@ -48,6 +48,17 @@ final class UsualTimeTest {
     }
 
     @Test
+    void clientsWithLittleMorePatienceThanTheUsualTimeCountWhenAllLeave() {
+        respond(20, 1_200);
+        for (int i = 1; i < 10; i++) {
+            assertThat(abandonedAfter(2_000)).isEqualTo(i >= 5);
+        }
+
+        respond(1, 1_100);
+        assertThat(abandonedAfter(2_000)).isFalse();
+    }
+
+    @Test
     void aSlowStartIsForgotten() {
         respond(100, 5_000);
         respond(300, 100);
