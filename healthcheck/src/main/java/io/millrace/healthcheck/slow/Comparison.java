@@ -50,6 +50,7 @@ final class Comparison {
     /** Null between rounds. */
     private Trial.@Nullable Terms terms;
 
+    private @Nullable ControlRequests controls;
     private int allowedTrials;
     private int rounds;
     private long beganNanos;
@@ -95,13 +96,18 @@ final class Comparison {
         boolean harmed = changed != null || suspicion.mostly(sample -> sample.state == Sample.State.UNANSWERED);
         Trial.Cost most = harmed ? Trial.Cost.HIGH_AND_STICKY : Trial.Cost.HIGH;
         terms = new Trial.Terms(changed == null ? suspicion.kinds() : changed, most, nowNanos, TRIAL_STEP_NANOS, true);
+        controls = suspicion.mostly(sample -> sample.sticky)
+                ? new ControlRequests(suspicion.members(), terms.kinds(), nowNanos)
+                : null;
         allowedTrials = !diverts ? 0 : changed == null ? FIRST_TRIALS : MAX_TRIALS / 2;
         beganNanos = nowNanos;
     }
 
     private boolean worsened(Lateness suspicion, long nowNanos) {
         long lateNanos = Math.max(Sample.LATE_NANOS, FACTOR * usualNanos);
-        return lateNanos > Sample.LATE_NANOS && suspicion.mostly(sample -> sample.waitedNanos(nowNanos) > lateNanos);
+        return lateNanos > Sample.LATE_NANOS
+                && Lateness.find(suspicion.members(), Kinds.ALL, 2 * usualNanos, lateNanos, any -> true, nowNanos)
+                        != null;
     }
 
     /** The zones take turns in the order of their tiers, because the first may be slow too. */
@@ -130,21 +136,29 @@ final class Comparison {
 
         // A limit lets the latency of a saturated endpoint double.
         boolean limited = group.stream().anyMatch(each -> each.pressure != PoolSampler.Pressure.NONE);
-        long lateNanos = Math.max(Sample.LATE_NANOS, (limited ? 2 : 1) * FACTOR * usualNanos);
+        boolean saturated = limited && Sample.medianNanos(History.since(group, nowNanos - 2 * ROUND_NANOS)) >= 0;
+        long lateNanos = Math.max(Sample.LATE_NANOS, (saturated ? 2 : 1) * FACTOR * usualNanos);
         long quickNanos = Math.max(QUICK_NANOS / 2, 2 * usualNanos);
         Kinds kinds = usualNanos < 0 || others.isEmpty() ? null : round.kinds().mostlyServed(elsewhere, lateNanos, 1);
         boolean promising =
                 kinds != null && Lateness.find(group, kinds, quickNanos, lateNanos, any -> true, nowNanos) != null;
+
         if (kinds != null && promising) {
             elsewhere.removeIf(sample -> nowNanos - sample.sentNanos < lateNanos);
-            Predicate<Lateness> proves =
-                    found -> lasts(found, limited, lateNanos, nowNanos) && differs(found, elsewhere, lateNanos);
+            Predicate<Lateness> proves = found -> lasts(found, limited, lateNanos, nowNanos)
+                    && !found.recovered(quickNanos)
+                    && !found.servedOthersMeanwhile(quickNanos, nowNanos)
+                    && (controls == null || controls.confirm(elsewhere, lateNanos, nowNanos))
+                    && differs(found, elsewhere, lateNanos);
             Lateness proof = Lateness.find(group, kinds, quickNanos, lateNanos, proves, nowNanos);
             if (proof != null) {
                 end();
                 pauseNanos = 0;
                 return new Result(proof, reason(proof, lateNanos));
             }
+        }
+        if (controls != null) {
+            controls.offer(wanted);
         }
         if (others.isEmpty() || nowNanos - beganNanos > (promising ? LONGEST_ROUND_NANOS : ROUND_NANOS)) {
             end();
@@ -154,9 +168,12 @@ final class Comparison {
         return null;
     }
 
-    /** A limit may keep all further requests from a slow endpoint. */
+    /** A limit, or clients that wait, may keep all further requests from a slow endpoint. */
     private static boolean lasts(Lateness found, boolean limited, long lateNanos, long nowNanos) {
-        long lastedNanos = limited ? nowNanos - found.sinceNanos() : found.lastedNanos(nowNanos);
+        long lastedNanos = found.spanNanos() + lateNanos;
+        if (limited || found.mostly(sample -> sample.state == Sample.State.WAITING)) {
+            lastedNanos = Math.max(lastedNanos, nowNanos - found.sinceNanos() - Sample.LATE_NANOS);
+        }
         boolean mild = found.mostly(sample -> sample.servedWithin(3 * lateNanos));
         return lastedNanos >= (mild ? MILD_LASTING_NANOS : LASTING_NANOS);
     }

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.slow;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,11 +21,16 @@ public final class EndpointSampler {
     /** The latency of the first response since the health loop has reset it to 0. */
     final AtomicLong servedInNanos = new AtomicLong();
 
+    final AtomicBoolean asked = new AtomicBoolean();
     final LongAdder inTime = new LongAdder();
     final LongAdder delayed = new LongAdder();
+    final LongAdder later = new LongAdder();
 
     /** A sample for a request that has just been sent; null if none is wanted. */
     public @Nullable Sample sampleRequest() {
+        if (!asked.get()) {
+            asked.set(true);
+        }
         return take(requests);
     }
 
@@ -46,6 +52,8 @@ public final class EndpointSampler {
         noteFirst(tookNanos);
         if (tookNanos <= QueueSigns.DELAYED_NANOS) {
             (tookNanos <= Sample.LATE_NANOS ? inTime : delayed).increment();
+        } else {
+            later.increment();
         }
     }
 

@@ -60,6 +60,11 @@ final class History {
     private long servedNanos;
     private int averaged;
 
+    /** Whether it has got a request since its last response, the first at {@link #askedNanos}. */
+    private boolean owes;
+
+    private long askedNanos;
+
     History(EndpointSampler sampler, long nowNanos) {
         this.sampler = sampler;
         this.servedNanos = nowNanos;
@@ -71,16 +76,20 @@ final class History {
 
     void observe(PoolSampler.Pressure now, long nowNanos) {
         pressure = now;
-        queued = queue.observe(sampler.inTime.sumThenReset(), sampler.delayed.sumThenReset(), nowNanos)
-                || now == PoolSampler.Pressure.BACKLOGGED;
-        if (queued || now == PoolSampler.Pressure.LIMITED) {
+        queued = queue.observe(sampler, now == PoolSampler.Pressure.BACKLOGGED, usualNanos, nowNanos);
+        if (queued || now != PoolSampler.Pressure.NONE) {
             limitedNanos = nowNanos;
+        }
+        if (sampler.asked.getAndSet(false) && !owes) {
+            owes = true;
+            askedNanos = nowNanos;
         }
         long tookNanos = Math.min(sampler.servedInNanos.getAndSet(0), LONGEST_PAUSE_NANOS);
         if (tookNanos > 0) {
             if (usualNanos > 0) {
                 gapNanos += (Math.min(nowNanos - servedNanos, LONGEST_PAUSE_NANOS) - gapNanos) / Math.max(2, averaged);
             }
+            owes = false;
             averaged = Math.min(AVERAGED, averaged + 1);
             usualNanos += (tookNanos - usualNanos) / averaged;
             servedNanos = nowNanos;
@@ -143,17 +152,16 @@ final class History {
         return excess;
     }
 
-    /** Whether it has responded since an instant, or has not had its usual time for that. */
-    boolean stillServes(long sinceNanos, long nowNanos) {
-        if (sampler.servedInNanos.get() > 0 || (usualNanos > 0 && servedNanos - sinceNanos > 0)) {
-            return true;
-        }
+    /** The usual time between its responses while it has requests; 0 before the first. */
+    long pauseNanos() {
+        return Math.min(usualNanos, gapNanos);
+    }
 
-        // An idle endpoint owes a response only from its next request on.
-
-        List<Sample> unserved = since(List.of(this), servedNanos);
-
-        long silentNanos = nowNanos - (unserved.isEmpty() ? servedNanos : unserved.get(unserved.size() - 1).sentNanos);
-        return silentNanos < Math.min(LONGEST_PAUSE_NANOS, PAUSE_GAPS * Math.min(usualNanos, gapNanos));
+    /** Whether it has responded since an instant, or has not had the time for that at this usual pause. */
+    boolean stillServes(long sinceNanos, long pauseNanos, long nowNanos) {
+        return sampler.servedInNanos.get() > 0
+                || (usualNanos > 0 && servedNanos - sinceNanos > 0)
+                || nowNanos - (owes ? askedNanos : servedNanos)
+                        < Math.min(LONGEST_PAUSE_NANOS, PAUSE_GAPS * pauseNanos);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.slow;
 
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTime, long sinceNanos) {
 
+    private static final int SINCE_ONSET = 0;
+
     /** The less traffic there is, the longer the window that holds enough samples. */
-    private static final int[] WINDOW_SECONDS = {2, 5, 8, 12, 24, 48};
+    private static final int[] WINDOW_SECONDS = {2, SINCE_ONSET, 3, 5, 6, 8, 12, 24, 48};
 
     private static final int MIN_LATE = 4;
     private static final int MANY_KINDS = 6;
@@ -55,7 +58,7 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
     }
 
     /**
-     * The evidence of the shortest window that is {@code enough}; null if there is none.
+     * The evidence of the first window that is {@code enough}; null if there is none.
      *
      * @param quickNanos a response within this time is as quick as a healthy endpoint's
      */
@@ -67,7 +70,10 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
             Predicate<Lateness> enough,
             long nowNanos) {
         for (int seconds : WINDOW_SECONDS) {
-            long sinceNanos = nowNanos - lateNanos - TimeUnit.SECONDS.toNanos(seconds);
+            long windowNanos = seconds == SINCE_ONSET
+                    ? sinceInTimeNanos(group, kinds, lateNanos, nowNanos)
+                    : lateNanos + TimeUnit.SECONDS.toNanos(seconds);
+            long sinceNanos = nowNanos - Math.max(3 * lateNanos, windowNanos);
             List<History> members = new ArrayList<>();
             int lagging = 0;
             int well = 0;
@@ -81,7 +87,7 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
                     members.add(member);
                 }
             }
-            if (total < 0) {
+            if (total < 0 && seconds != SINCE_ONSET) {
                 return null;
             }
             if (lagging >= Math.min(group.size(), MIN_LATE_MEMBERS * Math.max(1, well))) {
@@ -92,6 +98,23 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
             }
         }
         return null;
+    }
+
+    /** The window that fits a sudden slowdown exactly: it begins after the last request that was served in time. */
+    private static long sinceInTimeNanos(List<History> group, Kinds kinds, long lateNanos, long nowNanos) {
+        long nanos = TimeUnit.MINUTES.toNanos(1);
+        for (History member : group) {
+            for (Deque<Sample> samples : List.of(member.requests, member.quickResponses)) {
+                for (Sample sample : samples) {
+                    if (sample.servedWithin(lateNanos) && kinds.contains(sample.kind)) {
+                        nanos = Math.min(nanos, nowNanos - sample.sentNanos);
+                        break;
+                    }
+                }
+            }
+        }
+
+        return nanos - 1;
     }
 
     private static @Nullable Lateness inWindow(
@@ -149,10 +172,46 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
         return 2 * late.stream().filter(test).count() > late.size();
     }
 
-    /** The time from the first late request to the last moment at which one waited. */
-    long lastedNanos(long nowNanos) {
+    /** Whether other clients got quick responses when sticky ones were already abandoning most requests. */
+    boolean servedOthersMeanwhile(long quickNanos, long nowNanos) {
+        long[] ages = members.stream()
+                .flatMap(member -> member.requests.stream())
+                .filter(sample -> sample.sticky && sample.state == Sample.State.UNANSWERED)
+                .mapToLong(sample -> nowNanos - sample.sentNanos)
+                .sorted()
+                .toArray();
+        if (ages.length < MIN_LATE) {
+            return false;
+        }
+        long fromNanos = nowNanos - ages[ages.length - MIN_LATE];
+        List<Sample> samples = History.since(members, fromNanos);
+        boolean mostlyAbandoned = 2 * ages.length > samples.size();
+        members.forEach(member -> samples.addAll(member.quickResponses));
+        Counts counts = new Counts();
+        samples.stream()
+                .filter(sample -> sample.sentNanos - fromNanos > 0
+                        && kinds.contains(sample.kind)
+                        && sample.servedWithin(Sample.LATE_NANOS))
+                .forEach(sample -> counts.countResponse(sample, quickNanos));
+        return mostlyAbandoned && counts.quick > counts.sluggish;
+    }
+
+    /** Whether quick responses have followed the last late request. */
+    boolean recovered(long quickNanos) {
+
+        List<Sample> after = History.since(members, sinceNanos + spanNanos());
+        after.removeIf(sample -> !kinds.contains(sample.kind));
+        return 3
+                        * after.stream()
+                                .filter(sample -> sample.servedWithin(quickNanos))
+                                .count()
+                > after.size();
+    }
+
+    /** The time from the first late request to the last. */
+    long spanNanos() {
         return late.stream()
-                .mapToLong(sample -> sample.sentNanos - sinceNanos + sample.waitedNanos(nowNanos))
+                .mapToLong(sample -> sample.sentNanos - sinceNanos)
                 .max()
                 .orElseThrow();
     }

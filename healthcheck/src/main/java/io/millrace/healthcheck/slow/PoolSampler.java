@@ -43,6 +43,7 @@ public final class PoolSampler {
         for (int i = 0; i < open.size(); i++) {
             Trial trial = open.get(i);
             if (!trial.taken.get() && trial.terms.accept(kind, cost, nowNanos) && !trial.taken.getAndSet(true)) {
+                trial.target().asked.set(true);
                 return trial;
             }
         }

@@ -73,6 +73,7 @@ public final class SlowDetector {
     private boolean ejects;
     private long tickedNanos;
     private long ticks;
+    private long meanPauseNanos;
 
     public SlowDetector(Pool pool, long nowNanos) {
         this.pool = pool;
@@ -118,7 +119,11 @@ public final class SlowDetector {
     /** Whether a member has served clients since an instant, or cannot have because of its load. */
     public boolean stillServes(int member, long sinceNanos, long nowNanos) {
         History history = members.get(member);
-        return history.pressure == PoolSampler.Pressure.BACKLOGGED || history.stillServes(sinceNanos, nowNanos);
+        // A backup has seen too few requests to know its own pause.
+        long pauseNanos = Math.max(history.pauseNanos(), meanPauseNanos);
+        return history.queued
+                || history.pressure == PoolSampler.Pressure.BACKLOGGED
+                || history.stillServes(sinceNanos, pauseNanos, nowNanos);
     }
 
     /** Whether a member has had a queue, or been at its concurrency limit, since an instant. */
@@ -146,6 +151,11 @@ public final class SlowDetector {
                 member.forget();
             }
         }
+        meanPauseNanos = (long) members.stream()
+                .mapToLong(History::pauseNanos)
+                .filter(nanos -> nanos > 0)
+                .average()
+                .orElse(0);
         if (ejects) {
             List<Trial> wanted = new ArrayList<>();
             for (Zone zone : zones.values()) {
@@ -163,8 +173,9 @@ public final class SlowDetector {
     // ---- ejection
 
     private void compare(Zone zone, List<History> serving, List<Trial> wanted, long nowNanos) {
-        List<History> group = new ArrayList<>(zone.members);
-        group.retainAll(new HashSet<>(serving));
+        List<History> group = zone.members.stream()
+                .filter(member -> serves(member) && !member.queued)
+                .toList();
         Lateness ofZone = group.isEmpty() ? null : Comparison.suspicion(group, nowNanos);
         if (ofZone != null && !zone.comparison.running()) {
             zone.comparison.begin(ofZone, serving, true, nowNanos);

@@ -63,7 +63,7 @@ final class RequestSampling {
         return !call.upgradeRequested()
                 && !call.logsIn()
                 && (!oneWriter || call.head().method().safe())
-                && !(affinity != null && affinity.failsWhenDown());
+                && !(affinity != null && affinity.failsWhenDown() && call.bond.recognized());
     }
 
     private boolean sticky() {

@@ -273,6 +273,9 @@ final class Search implements EndpointSlot.Waiter {
             retryEpoch = pool.retryEpoch();
             tried = null;
         }
+        if (tryTrial(nowNanos)) {
+            return;
+        }
         boolean awaitsChecks = pool.awaitsChecks();
         Endpoint endpoint = limited() ? slot().pick(pool, tried, () -> pickOrNull(nowNanos)) : pickOrNull(nowNanos);
         if (slotBlocked()) {
@@ -295,11 +298,27 @@ final class Search implements EndpointSlot.Waiter {
         finder.goTo(endpoint, nowNanos);
     }
 
-    private Endpoint pickOrNull(long nowNanos) {
-        Endpoint trial = exchange.sampling.pickTrial(tried == null, nowNanos);
-        if (trial != null) {
-            return trial;
+    /** A trial needs no room under a learned limit, which it helps to correct. A configured limit holds. */
+    private boolean tryTrial(long nowNanos) {
+        boolean firstAttempt = tried == null && slot == null;
+        if (exchange.sampling.keepsSession()) {
+            // A trial has failed. The client's own endpoint is picked only while nothing has been tried.
+            tried = null;
         }
+        Endpoint trial = exchange.sampling.pickTrial(firstAttempt, nowNanos);
+        if (trial == null) {
+            return false;
+        }
+        if (pool.limited() && !slot().tryAcquire(pool, trial)) {
+            releaseSlot();
+            exchange.sampling.end();
+            return false;
+        }
+        finder.goTo(trial, nowNanos);
+        return true;
+    }
+
+    private Endpoint pickOrNull(long nowNanos) {
         Endpoint endpoint = bond.pickOrNull(pool, worker, tried, key, nowNanos);
         if (endpoint == null && !slotBlocked()) {
             endpoint = lost == null || pool.rulesOut(lost) ? null : lost;

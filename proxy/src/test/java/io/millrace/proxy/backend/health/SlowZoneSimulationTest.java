@@ -1,0 +1,390 @@
+package io.millrace.proxy.backend.health;
+
+import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_DOWN;
+import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_EJECTED;
+import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_RETURNED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.healthcheck.pool.InjectedFailure;
+import io.millrace.healthcheck.verdict.ProbeResult;
+import io.millrace.healthcheck.verdict.ProbeResult.Layer;
+import io.millrace.healthcheck.verdict.ProbeResult.Reason;
+import io.millrace.proxy.backend.health.SlowSite.Clients;
+import io.millrace.proxy.backend.health.SlowSite.Cost;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Slow and busy endpoints on a moved clock.  */
+class SlowZoneSimulationTest {
+
+    private static final Cost USUAL = cost("constant", 0.1);
+
+    private static final int SEEDS = Integer.getInteger("millrace.test.seeds", 1);
+
+    /** How long a steady state is watched. */
+    private static final int SECONDS = Integer.getInteger("millrace.test.seconds", 3600);
+
+    private void simulate(int primaries, int backups, int workers, Consumer<SlowSite> scenario) {
+        List<String> failures = new ArrayList<>();
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            SlowSite site = new SlowSite(seed, primaries, backups, workers);
+            try {
+                scenario.accept(site);
+            } catch (AssertionError e) {
+                failures.add("seed " + seed + ": " + e.getMessage().replaceAll("\\s+", " "));
+            }
+        }
+        if (!failures.isEmpty()) {
+
+            throw new AssertionError(failures.size() + " of " + SEEDS + " seeds fail; " + failures.get(0));
+        }
+    }
+
+    private static Cost cost(String shape, double seconds) {
+        return switch (shape) {
+            case "constant" -> random -> seconds;
+            case "exponential" -> random -> seconds * random.nextExponential();
+            case "mixed" -> random -> random.nextDouble() < 0.3 ? 12 * seconds : seconds;
+            default -> throw new IllegalArgumentException(shape);
+        };
+    }
+
+    private static void assertNothingMoved(SlowSite site) {
+        assertThat(site.transitions.stream().limit(1).map(each -> each.at() + " " + each.kind() + " " + each.causes()))
+                .isEmpty();
+    }
+
+    private static Clients failOver(SlowSite site) {
+        Clients clients = site.clients(1, 20, USUAL);
+        site.run(10);
+        site.slowPrimary(40);
+        site.run(8);
+        assertThat(site.primaryShare()).isZero();
+        return clients;
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({
+        // shape, service time, slowdown, endpoints, workers, rate, patience, healthy for, moves within
+        "constant,    0.1,   40,   1,  4,   30, 2,  20, 8",
+        "constant,    0.1,   40,   2,  4,   40, 1,  20, 8",
+        "constant,    0.1,   40,   2,  4,   40, 2,  0,  8",
+        "constant,    0.1,   40,   2,  4,   40, 60, 20, 8",
+        "constant,    0.1,   40,   1,  500, 30, 60, 0,  8",
+        "constant,    0.1,   80,   2,  500, 10, 3,  20, 8",
+        "constant,    0.1,   40,   50, 4,   10, 2,  20, 8",
+        "constant,    0.1,   40,   1,  4,   2,  2,  20, 30",
+        "constant,    0.002, 2000, 2,  1,   50, 2,  20, 8",
+        "exponential, 0.002, 2000, 2,  1,   50, 2,  20, 8",
+        "exponential, 0.1,   40,   2,  4,   40, 2,  20, 8",
+        "exponential, 0.1,   40,   2,  500, 40, 2,  20, 15",
+        "mixed,       0.1,   40,   2,  50,  40, 2,  20, 15",
+        "constant,    2,     20,   2,  50,  20, 20, 60, 150",
+        "exponential, 2,     20,   2,  50,  20, 20, 60, 150"
+    })
+    void aSlowZoneLosesItsTrafficOnceAndGetsItBack(
+            String shape,
+            double service,
+            double slowdown,
+            int endpoints,
+            int workers,
+            double rate,
+            double patience,
+            int healthy,
+            int within) {
+        simulate(endpoints, endpoints, workers, site -> {
+            Clients clients = site.clients(1, rate, cost(shape, service));
+            clients.patience = patience;
+            site.run(healthy);
+            site.slowPrimary(slowdown);
+            site.run(within);
+            assertThat(site.primaryShare()).as("share when slow").isZero();
+            site.run(SECONDS);
+            assertThat(clients.servedShare()).as("served").isGreaterThan(0.97);
+            assertThat(site.transitions(ENDPOINT_RETURNED).size())
+                    .as("early returns")
+                    .isZero();
+
+            site.slowPrimary(1);
+            site.run(25);
+            assertThat(site.primaryShare()).as("share in the hold-down").isZero();
+            site.run(service < 1 ? 170 : 300);
+            assertThat(site.primaryShare()).as("share at the end").isEqualTo(1);
+            assertThat(site.transitions(ENDPOINT_EJECTED).size()).isEqualTo(endpoints);
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({"3, 0, 1, 2, 20", "2, 0, 1, 2, 20", "3, 0, 2, 10, 8", "2, 2, 2, 10, 9", "3, 1, 1, 10, 8"})
+    void stickyClientsLeaveSlowEndpoints(int primaries, int backups, int slow, double rate, int within) {
+        simulate(primaries, backups, 4, site -> {
+            List<Clients> all = new ArrayList<>();
+            for (int home = 0; home < primaries; home++) {
+                all.add(site.clients(1, rate, USUAL));
+                all.get(home).home = home;
+            }
+            site.run(20);
+            site.backends.subList(0, slow).forEach(backend -> backend.factor = 80);
+            site.run(within);
+            assertThat(site.transitions(ENDPOINT_EJECTED).size()).as("ejected").isEqualTo(slow);
+            site.run(SECONDS);
+            all.forEach(clients -> assertThat(clients.servedShare()).isGreaterThan(0.95));
+            site.slowPrimary(1);
+            site.run(60);
+            assertThat(site.transitions(ENDPOINT_RETURNED).size())
+                    .as("returned")
+                    .isEqualTo(slow);
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({"long polls", "static files", "unique paths"})
+    void otherTrafficDoesNotHideASlowZone(String other) {
+        simulate(2, 2, 4, site -> {
+            Clients pages = site.clients(1, 10, USUAL);
+            site.clients(2, 10, USUAL).diverse = pages.diverse = other.equals("unique paths");
+            if (!pages.diverse) {
+                Clients more = other.equals("long polls")
+                        ? site.clients(3, 30, random -> 25)
+                        : site.clients(3, 5, random -> 0.002);
+                more.needsWorker = false;
+                more.patience = 60;
+            }
+            site.run(60);
+            site.slowPrimary(40);
+            site.run(12);
+            assertThat(site.primaryShare()).isZero();
+            site.run(SECONDS);
+            assertThat(site.transitions(ENDPOINT_RETURNED).size()).isZero();
+        });
+    }
+
+    @Test
+    void trialsAreFewAndSpareImportantRequests() {
+        simulate(1, 1, 4, site -> {
+            Clients high = site.clients(1, 10, USUAL);
+            high.high = true;
+            failOver(site);
+            site.run(100);
+            assertThat(site.trials).isBetween(10, 20);
+            assertThat(high.trials).isZero();
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({
+        "constant, 4, 2, 0",
+        "constant, 500, 60, 0",
+        "exponential, 500, 2, 0",
+        "exponential, 4, 60, 0",
+        "constant, 4, 2, 20",
+        "exponential, 500, 60, 20"
+    })
+    void nothingFlapsWhenAllZonesAreSlow(String shape, int workers, double patience, int backupLater) {
+        simulate(2, 2, workers, site -> {
+            site.clients(1, 20, cost(shape, 0.1)).patience = patience;
+            site.run(20);
+            site.slowPrimary(40);
+            site.run(backupLater);
+            site.backends.forEach(backend -> backend.factor = 40);
+            site.run(SECONDS);
+            assertThat(site.transitions(ENDPOINT_EJECTED).size()).isLessThanOrEqualTo(2);
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({
+        "exponential, 0.002, 2, 1, 100",
+        "mixed, 0.1, 2, 50, 60",
+        "mixed, 0.1, 20, 4, 10",
+        "mixed, 0.1, 2, 4, 14",
+        "constant, 2, 2, 50, 20",
+        "exponential, 2, 3, 50, 20",
+        "exponential, 2, 2, 1, 0.7",
+        "exponential, 0.5, 2, 4, 14",
+        "constant, 0.1, 2, 4, 100",
+        "exponential, 0.1, 1, 4, 200",
+        "constant, 2, 2, 4, 8"
+    })
+    void neitherNaturalLatencyNorLoadMovesTraffic(
+            String shape, double service, int endpoints, int workers, double rate) {
+        simulate(endpoints, endpoints, workers, site -> {
+            Clients clients = site.clients(1, rate / 10, cost(shape, service));
+            clients.patience = Math.max(2, 20 * service);
+
+            site.run(100 * service + 10);
+            site.checksQueue = true;
+            clients.perSecond = rate;
+            site.run(SECONDS);
+            assertNothingMoved(site);
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({
+        // kind, rate, held for, patience, sticky, rate of the others
+        "2, 20, 25, 60, false, 2", "1, 20, 25, 60, false, 2", "1, 7, 5, 60, false, 3", "2, 20, 25, 60, false, 0.001",
+        "2, 5, 25, 60, true, 0.2", "1, 50, 5, 1, true, 6", "1, 50, 5, 2, false, 6", "2, 20, 5, 2, true, 1"
+    })
+    void longPollsAndClientsThatGiveUpMoveNoTraffic(
+            int kind, double rate, double held, double patience, boolean sticky, double others) {
+        simulate(2, 2, 4, site -> {
+            site.clients(1, others, cost("exponential", 0.05));
+            site.run(30);
+            Clients waiting = site.clients(kind, rate, random -> held);
+            waiting.needsWorker = false;
+            waiting.patience = patience;
+            waiting.home = sticky ? 0 : -1;
+            site.run(SECONDS);
+            assertNothingMoved(site);
+            assertThat(site.trials).as("trials").isLessThan(100 + (int) (SECONDS * (rate + others) / 50));
+            if (sticky && patience > held) {
+                assertThat(waiting.trials).as("sticky polls that went astray").isZero();
+            }
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({"constant, 2", "constant, 60", "exponential, 60"})
+    void aBurstMovesNoTraffic(String shape, double patience) {
+        simulate(1, 1, 4, site -> {
+            Clients clients = site.clients(1, 20, cost(shape, 0.1));
+            clients.patience = patience;
+            site.checksQueue = true;
+            for (int done = 0; done < SECONDS; done += 60) {
+                site.run(20);
+                clients.burst(200);
+                site.run(40);
+            }
+            assertNothingMoved(site);
+        });
+    }
+
+    @Tag("overload")
+    @Test
+    void clientsThatGiveUpDoNotMoveTheOtherStickyClients() {
+        simulate(2, 0, 4, site -> {
+            site.clients(1, 3, USUAL).home = 0;
+            site.clients(1, 10, USUAL).home = 1;
+            site.run(30);
+            Clients leaving = site.clients(1, 20, cost("constant", 5));
+            leaving.needsWorker = false;
+            leaving.home = 0;
+            site.run(SECONDS);
+            assertNothingMoved(site);
+        });
+    }
+
+    @Test
+    void aColdStartMovesNoTraffic() {
+        simulate(2, 2, 500, site -> {
+            site.clients(1, 30, USUAL);
+            site.slowPrimary(30);
+            site.run(3);
+            site.slowPrimary(1);
+            site.run(30);
+            assertNothingMoved(site);
+        });
+    }
+
+    @Test
+    void anEndpointThatServesNobodyGoesDownInTheUsualTime() {
+        simulate(1, 1, 4, site -> {
+            site.checksQueue = true;
+            site.clients(1, 30, USUAL);
+            site.run(20);
+            site.backends.get(0).workers = 0;
+            site.run(4.2);
+            assertThat(site.transitions(ENDPOINT_DOWN)).hasSize(1);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"L7, STATUS, 1", "L4, REFUSED, 1", "L4, TIMED_OUT, 1", "L7, TIMED_OUT, 0"})
+    void servingExcusesOnlyACheckThatMayHaveQueued(Layer layer, Reason reason, int down) {
+        simulate(1, 1, 4, site -> {
+            site.clients(1, 20, USUAL);
+            site.run(5);
+            site.backends.get(0).checkResult = ProbeResult.failed(layer, reason, "");
+            site.run(5);
+            assertThat(site.transitions(ENDPOINT_DOWN)).hasSize(down);
+        });
+    }
+
+    @Test
+    void aDrilledZoneGetsNoTrialsAndReplacesNoSlowOne() {
+        simulate(1, 1, 4, site -> {
+            failOver(site);
+            site.monitor.setDrill(
+                    new InjectedFailure("b", false, true, true, (pool, member) -> member.tier() == 1, problem -> {}));
+            site.run(30);
+            assertThat(site.trials).isZero();
+            assertThat(site.transitions(ENDPOINT_RETURNED)).hasSize(1);
+            assertThat(site.primaryShare()).isEqualTo(1);
+        });
+    }
+
+    @Tag("overload")
+    @Test
+    void latencyEjectionSparesASaturatedEndpoint() {
+        simulate(5, 0, 1, site -> {
+            site.clients(1, 100, cost("constant", 0.01));
+            site.run(10);
+            site.clients(1, 200, cost("constant", 0.01)).home = 0;
+            site.run(90);
+            assertNothingMoved(site);
+        });
+    }
+
+    @Test
+    void aSlowZoneReturnsWhenNoOtherServes() {
+        simulate(1, 1, 4, site -> {
+            failOver(site);
+            site.backends.get(1).checkResult = ProbeResult.failed(Layer.L4, Reason.REFUSED, "");
+            site.run(30);
+            assertThat(site.transitions(ENDPOINT_RETURNED)).hasSize(1);
+            assertThat(site.primaryShare()).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void theEjectionSurvivesAnUpgradeAndAReloadAndManualFailbackHolds() {
+        simulate(1, 1, 4, site -> {
+            failOver(site);
+            site.upgrade();
+            site.reload("overload: on, failover: { failback: manual }");
+            site.run(60);
+            assertThat(site.monitor.status().get(0).members().get(0).ejectedBecause())
+                    .startsWith("slow: ");
+            assertThat(site.transitions(ENDPOINT_RETURNED)).isEmpty();
+            site.slowPrimary(1);
+            site.run(90);
+            assertThat(site.transitions(ENDPOINT_RETURNED)).hasSize(1);
+            assertThat(site.primaryShare()).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"overload: off", "'overload: on, ejection: off'"})
+    void aReloadCanTurnItOff(String keys) {
+        simulate(1, 1, 4, site -> {
+            failOver(site);
+            site.reload(keys);
+            site.run(130);
+            assertThat(site.trials).isZero();
+            assertThat(site.primaryShare()).isEqualTo(1);
+        });
+    }
+}
