@@ -37,6 +37,9 @@ final class LogLines extends AppenderBase<ILoggingEvent> {
     private final PrintStream out;
     private final BoundedLog log;
 
+    /** The buffer of {@code out} then still holds the failed line, and a flush would repeat it. */
+    private boolean outFailed;
+
     LogLines(PrintStream out, BoundedLog log) {
         this.out = out;
         this.log = log;
@@ -61,11 +64,12 @@ final class LogLines extends AppenderBase<ILoggingEvent> {
                 shortName(event.getLoggerName()),
                 String.valueOf(event.getFormattedMessage()),
                 stack);
-        if (!out.checkError()) {
+        if (!outFailed) {
             out.print(lines);
+            // checkError also flushes.
+            outFailed = out.checkError();
         }
-        // checkError also flushes.
-        if (out.checkError()) {
+        if (outFailed) {
             writeDirectly(lines.toString().getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.concurrent.CountDownLatch;
@@ -50,6 +52,27 @@ final class LogSetupTest {
         assertThat(lines()).hasSize(2);
         assertThat(lines()[0]).matches(TIME + " INFO  Node listening on 80");
         assertThat(lines()[1]).matches(TIME + " WARN  Pool gone");
+    }
+
+    @Test
+    void aLineThatFailedIsNotAlsoWrittenFromTheStreamsBuffer() {
+        OutputStream failsOnce = new OutputStream() {
+            private boolean failed;
+
+            @Override
+            public void write(int value) throws IOException {
+                if (!failed) {
+                    failed = true;
+                    throw new IOException("full");
+                }
+                bytes.write(value);
+            }
+        };
+        LogSetup.start(context, new PrintStream(new BufferedOutputStream(failsOnce), false, UTF_8), 16);
+        context.getLogger("a").info("goes directly to standard error");
+        context.getLogger("a").info("so does this line");
+        context.stop();
+        assertThat(bytes.toString(UTF_8)).isEmpty();
     }
 
     @Test
