@@ -202,7 +202,10 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         }
     }
 
-    /** Returns false if the fill is of no use. Another client's error is never passed on: this request may succeed. */
+    /**
+     * Returns false if the fill is of no use. Another client's error is not passed on, since this request may succeed. Shedding
+     * is, or it would wait in the same queue again.
+     */
     private boolean tryUse(FillEvent event, long joinedNanos) {
         if (event instanceof FillEvent.Begun begun) {
             StoredResponse response = begun.response();
@@ -213,7 +216,15 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
             return suits(arrived.response(), joinedNanos)
                     && tryServeCollapsed(arrived.response(), arrived.backendStatus());
         }
-        return tryCoverError(event);
+        if (tryCoverError(event)) {
+            return true;
+        }
+        if (event instanceof FillEvent.Failed failed && failed.failure() == Failure.OVERLOADED) {
+            leaveFill();
+            fail(Failure.OVERLOADED);
+            return true;
+        }
+        return false;
     }
 
     /** A response that arrives during the wait is as new as the client can ask for. */

@@ -56,6 +56,7 @@ class ShedResponseIT {
                     priority: high
                     routes:
                       - { match: { path: /cache }, pool: full, cache: { default-ttl: 1m, stale-if-error: 1h } }
+                      - { match: { path: /low }, pool: full, cache: on, priority: low }
                       - { match: { path: /page }, pool: full, error-pages: { 503: "%2$s" } }
                       - { match: { path: /auth }, pool: free, auth: { forward: { pool: full, path: /verify } } }
                       - { match: { path: /retries }, pool: full, retries: { count: 2, statuses: [ 503 ] } }
@@ -133,5 +134,20 @@ class ShedResponseIT {
         }
         // After 3 seconds, any fill would be overdue.
         assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isLessThan(Duration.ofSeconds(3));
+    }
+
+    @Test
+    void theFollowerOfAShedFillDoesNotQueueAgain() throws Exception {
+        start(1);
+        try (RawClient owner = node.connect().sendSeen(get("/low"));
+                RawClient follower = node.connect().sendSeen(get("/low"));
+                RawClient displacing = node.connect()) {
+            assertThat(follower.silentFor(300)).isTrue();
+            displacing.send(get("/"));
+            assertThat(owner.response().status()).isEqualTo(503);
+            assertThat(follower.response().fields().one("Retry-After")).contains("1");
+        }
+        assertThat(shed("low")).isEqualTo(1);
+        Await.until("both count", () -> node.meter("millrace.pool.outcomes", "pool", "full", "outcome", "shed") == 2);
     }
 }
