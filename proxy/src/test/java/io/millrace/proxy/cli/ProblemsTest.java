@@ -91,6 +91,15 @@ class ProblemsTest {
     }
 
     @Test
+    void aPausedListenerKeepsItsReleasedProblemId() throws CommandFailure {
+        assertThat(status("'listeners': [{'name': 'web', 'paused': true}]")
+                        .problems()
+                        .items())
+                .extracting(ProblemReport::id)
+                .containsExactly("listener web: new clients wait at the connection limit");
+    }
+
+    @Test
     void aDeadPoolAndItsUnservedClientsAreOneProblem() throws CommandFailure {
         StatusReport status = status("'pools': [{'name': 'p', 'mode': 'none', 'failedPercent': 100, 'recent': {}}]");
         ProblemReport unserved = new ProblemReport("failures p", Severity.CRITICAL, "pool p: why; key", "p", null);

@@ -100,8 +100,7 @@ final class CoreProblems {
 
     private void ofListener(ListenerReport listener) {
         if (listener.paused()) {
-            String text = "listener " + listener.name() + ": new clients wait at the connection limit";
-            found.add(ProblemReport.of("listener:" + listener.name() + " limit", Severity.WARNING, text));
+            add(Severity.WARNING, ListenerReport.pausedProblem(listener.name()));
         }
         if (listener.http3Problem() != null) {
             add(

@@ -39,6 +39,11 @@ public record ListenerReport(
         @JsonPropertyDescription("What clients got in the last 10 s; missing in older releases")
         OutcomeReport recent) {
 
+    /** The text of the problem of a paused listener, which is also its ID. */
+    public static String pausedProblem(String listener) {
+        return "listener " + listener + ": new clients wait at the connection limit";
+    }
+
     /** Where traffic goes. */
     public record RouteReport(
             @JsonPropertyDescription("Exact or *.suffix; missing for any")

@@ -25,6 +25,10 @@ record Finding(
         return new Finding(subject.pool() + " " + subject.name(), subject, severity, null, what, advice);
     }
 
+    Finding withId(String other) {
+        return new Finding(other, subject, severity, pool, what, advice);
+    }
+
     ProblemReport report() {
         return new ProblemReport(id, severity, what + "; " + advice, pool, null);
     }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.node.problems;
 
+import io.millrace.proxy.config.WhenFull;
+import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
 import io.millrace.proxy.stats.outcome.Cause;
@@ -47,7 +49,10 @@ final class ListenerPlace extends Place {
 
     void find(List<Finding> found) {
         if (episode.active()) {
-            found.add(finding("limit", ": ", Explanation.ofListener(episode.cause(), listener)));
+            Finding limit = finding("limit", ": ", Explanation.ofListener(episode.cause(), listener));
+            boolean waits = episode.cause().equals(Cause.LISTENER_FULL)
+                    && listener.settings().whenFull() == WhenFull.WAIT;
+            found.add(waits ? limit.withId(ListenerReport.pausedProblem(listener.name())) : limit);
         }
         findInRoutes("failures", route -> route.local.active() ? route.local : null, found);
         Episode refusing = refusals.active();
