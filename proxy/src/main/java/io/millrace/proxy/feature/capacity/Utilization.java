@@ -55,6 +55,10 @@ record Utilization(Measure measure, double load, double capacity) {
                         after.measure.format(after.capacity),
                         Percent.compact(after.ratio()),
                         after.load > now * FULL ? ", up from " + after.measure.format(now) : "");
+        if (destination.capacityLearned() != null) {
+            message += "; that capacity is from an overload in the last 24 h; if it is wrong,"
+                    + " declare a capacity or run `millrace ctl capacity --reset`";
+        }
         return new Shortfall(Shortfall.Kind.OVERLOADED, subject, message, after.ratio());
     }
 

@@ -119,6 +119,7 @@ class WhatIfTest {
         assertThat(pool(keys, 120).without(List.of(ZONE_A)).carried()).isEqualTo(Carried.YES);
         assertThat(PredictionText.lines(pool(keys, 240).without(List.of(ZONE_A))))
                 .anyMatch(line -> line.contains("120 requests/s (learned)"))
+                .anyMatch(line -> line.contains("declare a capacity or run `millrace ctl capacity --reset`"))
                 .anyMatch(line -> line.contains("240 requests/s against a learned capacity of 120 requests/s"));
         assertThat(zones(pool(keys, 240).without(List.of(endpoint("10.0.1.2"))))
                         .get(1)
