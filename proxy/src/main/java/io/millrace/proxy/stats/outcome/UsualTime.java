@@ -25,6 +25,9 @@ public final class UsualTime {
     private static final double GROWTH_PER_NANO = Math.log(2) / TimeUnit.DAYS.toNanos(1);
     private static final long MAX_GROWTH_STEP_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long LONG_POLL_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** The default of {@code timeouts.response-head}, within which a long poll completes. */
+    private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private static final int WARM_UP_SAMPLES = 16;
     private static final int MANY_IN_A_ROW = 5;
     private static final int MEAN_SAMPLES = 64;
@@ -47,6 +50,12 @@ public final class UsualTime {
     private volatile long longPollNanos;
     private volatile long longPollSeenNanos;
 
+    /** One bit for each kind of path that has had a quick response. */
+    private volatile long quickKinds;
+
+    /** When the first request was excused since a long poll last completed. */
+    private volatile long excusedSinceNanos = NEVER;
+
     /** Negative until the route has had a response. */
     public long nanos() {
         return (long) usualNanos;
@@ -62,6 +71,7 @@ public final class UsualTime {
                 && endpoint.overtook(sinceNanos, nowNanos)) {
             longPollNanos = waitNanos;
             longPollSeenNanos = nowNanos;
+            excusedSinceNanos = NEVER;
         }
         if (leftInARow.get() > 0 && waitNanos <= usualNanos) {
             leftInARow.set(0);
@@ -114,12 +124,35 @@ public final class UsualTime {
         return true;
     }
 
+    /** Notes a successful response to a kind of path, which is one bit. */
+    public void respondedTo(long kind, long waitNanos) {
+        long known = quickKinds;
+        if ((known & kind) != kind && waitNanos < Math.max(MIN_WAIT_NANOS, OVERDUE_FACTOR * nanos())) {
+            quickKinds = known | kind;
+        }
+    }
+
+    /**
+     * Whether a request that seems abandoned may be a long poll, of which none could complete yet. A path that has always hung looks the
+     * same, so the doubt lasts only a minute.
+     */
+    public boolean excusesAsFirstPoll(UsualTime endpoint, long kind, long sinceNanos, long nowNanos) {
+        if ((quickKinds & kind) != 0 || !overtook(sinceNanos, nowNanos) || !endpoint.overtook(sinceNanos, nowNanos)) {
+            return false;
+        }
+        long firstNanos = excusedSinceNanos;
+        if (firstNanos == NEVER) {
+            excusedSinceNanos = nowNanos;
+        }
+        return firstNanos == NEVER || nowNanos - firstNanos < FIRST_POLL_NANOS;
+    }
+
     private long longPollNanos(long nowNanos) {
         return nowNanos - longPollSeenNanos < LONG_POLL_MEMORY_NANOS ? longPollNanos : 0;
     }
 
     /** Whether a request that came in the second half of this wait already has its response. */
-    private boolean overtook(long sinceNanos, long nowNanos) {
+    public boolean overtook(long sinceNanos, long nowNanos) {
         long newest = newestServedNanos;
         return newest != NEVER && newest - sinceNanos > (nowNanos - sinceNanos) / 2;
     }

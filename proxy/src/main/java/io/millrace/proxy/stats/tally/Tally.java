@@ -1,6 +1,7 @@
 package io.millrace.proxy.stats.tally;
 
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
+import io.millrace.proxy.stats.outcome.ReplyPattern;
 import io.millrace.proxy.stats.outcome.UsualTime;
 
 /**
@@ -26,6 +27,7 @@ public final class Tally {
     private final Latency total = new Latency();
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private final UsualTime usualTime = new UsualTime();
+    private final ReplyPattern replyPattern = new ReplyPattern();
     private long retries;
     private long bytesIn;
     private long bytesOut;
@@ -38,6 +40,11 @@ public final class Tally {
     /** Threading: any thread, workers too. */
     public UsualTime usualTime() {
         return usualTime;
+    }
+
+    /** Threading: any thread, workers too. */
+    public ReplyPattern replyPattern() {
+        return replyPattern;
     }
 
     /** Threading: who has {@link #GUARD}. */

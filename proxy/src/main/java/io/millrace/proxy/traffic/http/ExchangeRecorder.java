@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.proxy.backend.overload.RequestKinds;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -86,7 +87,7 @@ final class ExchangeRecorder {
         failure = null;
         countsBytes = true;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
-        outcome.begin(plan.tally(), nowNanos);
+        outcome.begin(plan.tally(), RequestKinds.of("", head.bytes(), head.pathStart(), head.pathEnd()), nowNanos);
         if (marksShared) {
             marks = new Marks();
             marksShared = false;

@@ -35,6 +35,7 @@ final class RequestOutcome {
 
     private Cause cause = Cause.SERVED;
     private boolean gone;
+    private long pathKind;
     private long begunNanos;
     private long waitingSinceNanos;
     private long sentNanos;
@@ -44,7 +45,8 @@ final class RequestOutcome {
         this.downstream = downstream;
     }
 
-    void begin(Tally ofRoute, long nowNanos) {
+    void begin(Tally ofRoute, long kind, long nowNanos) {
+        pathKind = kind;
         route = ofRoute;
         pool = null;
         endpoint = null;
@@ -89,6 +91,7 @@ final class RequestOutcome {
         Endpoint from = endpoint();
         if (route != null && from != null && !gone) {
             route.usualTime().responded(from.tally().usualTime(), waitingSinceNanos, nowNanos);
+            route.usualTime().respondedTo(pathKind, nowNanos - waitingSinceNanos);
         }
     }
 
@@ -153,9 +156,10 @@ final class RequestOutcome {
         }
         Endpoint at = sent ? endpoint() : null;
         UsualTime ofEndpoint = at == null ? null : at.tally().usualTime();
-        return route.usualTime().left(ofEndpoint, waitingSinceNanos, atDeadline(nowNanos), nowNanos)
-                ? overdue
-                : Cause.CANCELLED;
+        UsualTime usual = route.usualTime();
+        boolean abandoned = usual.left(ofEndpoint, waitingSinceNanos, atDeadline(nowNanos), nowNanos)
+                && (ofEndpoint == null || !usual.excusesAsFirstPoll(ofEndpoint, pathKind, waitingSinceNanos, nowNanos));
+        return abandoned ? overdue : Cause.CANCELLED;
     }
 
     /** The client's clock started a little earlier. */

@@ -28,6 +28,13 @@ import java.util.function.Predicate;
  */
 public final class Relay extends Deadline {
 
+    /** Follows the traffic of a relay. */
+    interface Observer {
+        void onBytes(By side);
+
+        void onClientEnd();
+    }
+
     private final Worker worker;
     private final long idleNanos;
     private final Course course;
@@ -40,6 +47,7 @@ public final class Relay extends Deadline {
     private long begunNanos;
     private long endNanos;
     private EndpointSampler sampler;
+    private Observer observer;
     private boolean limited;
     private boolean ended;
     private By by;
@@ -160,6 +168,9 @@ public final class Relay extends Deadline {
     void endedBy(By who) {
         if (by == null) {
             by = who;
+            if (observer != null && who == By.CLIENT && closedFirst == null) {
+                observer.onClientEnd();
+            }
         }
     }
 
@@ -173,6 +184,9 @@ public final class Relay extends Deadline {
         moved();
         if (closedFirst == null) {
             closedFirst = side;
+            if (observer != null && side == By.CLIENT) {
+                observer.onClientEnd();
+            }
         }
     }
 
@@ -209,9 +223,16 @@ public final class Relay extends Deadline {
         sampler = to;
     }
 
+    void observe(Observer with) {
+        observer = with;
+    }
+
     /** Bytes have come from a side. */
     void carried(By side, long bytes) {
         moved();
+        if (observer != null) {
+            observer.onBytes(side);
+        }
         if (side == By.CLIENT) {
             course.received(bytes);
         } else {

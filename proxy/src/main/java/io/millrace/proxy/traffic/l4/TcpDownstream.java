@@ -35,7 +35,6 @@ import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
-import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
@@ -61,7 +60,12 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: its worker.
  */
 public final class TcpDownstream extends ProtocolConnection
-        implements Connecting.Listener, SocketHandler, EndpointUser, EndpointSlot.Waiter, MovableConnection {
+        implements Connecting.Listener,
+                SocketHandler,
+                EndpointUser,
+                EndpointSlot.Waiter,
+                MovableConnection,
+                Relay.Observer {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpDownstream.class);
 
@@ -76,7 +80,7 @@ public final class TcpDownstream extends ProtocolConnection
     private final TcpSocket socket;
     private final TcpSettings settings;
     private final Map<ConnectionFailure, LongAdder> failures;
-    private final OutcomeCounts outcomes;
+    private final ConnectionOutcome outcome;
     private final long acceptedNanos;
     private final Passage passage = new Passage();
     private final Course course = new Course();
@@ -131,9 +135,9 @@ public final class TcpDownstream extends ProtocolConnection
         this.socket = socket;
         this.settings = settings;
         this.failures = failures;
-        this.outcomes = outcomes;
         this.acceptedNanos = worker.nowNanos();
         this.budgetStartNanos = acceptedNanos;
+        this.outcome = new ConnectionOutcome(outcomes, settings.route().tally(), acceptedNanos);
     }
 
     @Override
@@ -380,6 +384,7 @@ public final class TcpDownstream extends ProtocolConnection
         LinkLease.countRequest(upstream);
         long idleNanos = pool.timeouts().relayIdle().toNanos();
         relay = new Relay(worker, socket, upstream, idleNanos, course, this::relayEnded);
+        relay.observe(this);
         relay.keepBackendAlive(pool.config().connections().keepalive());
         if (pool.samplerOrNull() != null) {
             relay.reportServing(endpoint.sampler());
@@ -394,6 +399,23 @@ public final class TcpDownstream extends ProtocolConnection
             dropEarly();
         }
         relay.begin(inputEnded, false);
+    }
+
+    @Override
+    public void onBytes(By side) {
+        if (!outcome.waiting()) {
+            return;
+        }
+        if (side == By.CLIENT) {
+            outcome.clientSent(worker.nowNanos());
+        } else {
+            outcome.firstByte(target, worker.nowNanos());
+        }
+    }
+
+    @Override
+    public void onClientEnd() {
+        outcome.clientLeft(pool, relay == null ? null : target, worker.nowNanos());
     }
 
     private void relayEnded() {
@@ -416,9 +438,9 @@ public final class TcpDownstream extends ProtocolConnection
     @Override
     public DetachedConnection detach() {
         Accepted accepted = new Accepted(owner().name(), client().asHeader(), ageNanos(), settings.bufferBytes());
-        AffinityOutcome outcome = session == null ? null : session.outcomeOrNull();
+        AffinityOutcome affinity = session == null ? null : session.outcomeOrNull();
         StickySession sticky = session == null ? null : session.inUseOrNull();
-        RelayTarget to = RelayTarget.of(settings.route().label(), pool, target, relay, outcome, sticky);
+        RelayTarget to = RelayTarget.of(settings.route().label(), pool, target, relay, affinity, sticky);
         passage.end();
         releaseSlot();
         endSession();
@@ -443,7 +465,7 @@ public final class TcpDownstream extends ProtocolConnection
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         ConnectionFailure failure = whoOrNull == null ? null : ConnectionFailure.of(whoOrNull, phase);
-        ClientOutcome.count(cause(failure, phase), outcomes, settings.route().tally(), pool, target);
+        outcome.count(cause(failure, phase), pool, target);
         if (failure != null) {
             failures.get(failure).increment();
             pool.counters().failures().add(failure.word());
@@ -495,6 +517,7 @@ public final class TcpDownstream extends ProtocolConnection
             early = worker.allocator().directBuffer(in.readableBytes());
         }
         early.writeBytes(in);
+        onBytes(By.CLIENT);
         if (queued) {
             readWhileQueued();
         }
@@ -507,6 +530,7 @@ public final class TcpDownstream extends ProtocolConnection
     public void onInputEnd() {
         inputEnded = true;
         if (queued) {
+            onClientEnd();
             readWhileQueued();
         }
     }

@@ -233,6 +233,80 @@ class OutcomesIT {
     }
 
     @Test
+    void tcpClientsAbandonOnlyARouteThatUsuallyResponds() throws Exception {
+        node = TestNode.start(text("protocol: tcp, pool: hung"));
+        try (RawClient oneWay = node.connect().send("log")) {
+            assertThat(oneWay.silentFor(PATIENCE_MILLIS)).isTrue();
+            oneWay.reset();
+        }
+        awaitCounts(listener(), "1 served");
+        echoEightTimes();
+        try (RawClient fin = node.connect().send("a");
+                RawClient reset = node.connect().send("a");
+                RawClient unused = node.connect();
+                RawClient uploading = node.connect().send("a")) {
+            assertThat(fin.silentFor(PATIENCE_MILLIS)).isTrue();
+            reset.reset();
+            unused.reset();
+            uploading.send("b");
+        }
+        Await.until("they count", () -> listener().count(Outcome.ABANDONED) == 2);
+        hung.close();
+        Await.until("all have ended", () -> node.node().admission().open() == 0);
+        assertThat(listener().total()).isEqualTo(13);
+        assertThat(describe(endpoint("hung"))).contains("2 abandoned slow_response");
+    }
+
+    private void echoEightTimes() throws Exception {
+        hung.script(BackendScript.echo());
+        for (int i = 0; i < 8; i++) {
+            try (RawClient client = node.connect().send("a")) {
+                client.readExactly(1);
+            }
+        }
+        Await.until("they have ended", () -> node.node().admission().open() == 0);
+        hung.script(BackendScript.silent());
+    }
+
+    @Test
+    @Tag("overload")
+    void aTcpClientThatHasSentItsRequestAbandonsTheQueue() throws Exception {
+        node = TestNode.start(text("protocol: tcp, pool: narrow"));
+        echoEightTimes();
+        try (RawClient first = node.connect()) {
+            Await.until(
+                    "the slot is taken",
+                    () -> pool("narrow").endpoints().get(0).exchanges().sum() == 9);
+            try (RawClient queued = node.connect().send("a")) {
+                assertThat(queued.silentFor(PATIENCE_MILLIS)).isTrue();
+            }
+            awaitCounts(listener(), "8 served", "1 abandoned queued");
+            first.reset();
+        }
+    }
+
+    @Test
+    @Tag("overload")
+    void aFirstLongPollIsCancelledButAPathThatWasQuickIsAbandoned() throws Exception {
+        node = TestNode.start(text("protocol: http, pool: hung"));
+        BackendScript quick = BackendScript.once("HTTP/1.1 204 X\r\nConnection: close\r\n\r\n");
+        hung.script(quick);
+        for (int i = 0; i < 50; i++) {
+            node.exchange(GET.formatted("/pay"));
+        }
+        hung.script(BackendScript.silent());
+        try (RawClient poll = node.connect().send(GET.formatted("/poll"));
+                RawClient pay = node.connect().send(GET.formatted("/pay"))) {
+            assertThat(poll.silentFor(PATIENCE_MILLIS)).isTrue();
+            hung.script(quick);
+            node.exchange(GET.formatted("/"));
+            poll.reset();
+            pay.reset();
+        }
+        awaitCounts(listener(), "51 served", "1 served cancelled", "1 abandoned slow_response");
+    }
+
+    @Test
     void aUdpFlowToAClosedPortFails() throws Exception {
         node = TestNode.start(text("protocol: udp, pool: app"));
         try (DatagramSocket client = new DatagramSocket()) {

@@ -96,4 +96,22 @@ final class UsualTimeTest {
         new UsualTime().responded(endpoint, nowNanos - MILLI, nowNanos);
         assertThat(abandonedAfter(2_000)).isFalse();
     }
+
+    @Test
+    void aPathThatWasNeverQuickIsExcusedForAMinute() {
+        respond(10, 10);
+        route.respondedTo(1, 10 * MILLI);
+        assertThat(excused(1)).isFalse();
+        assertThat(excused(2)).isTrue();
+        nowNanos += 2_000 * MILLI;
+        assertThat(excused(2)).as("in an outage").isFalse();
+        respond(570, 10);
+        assertThat(excused(2)).isTrue();
+        respond(20, 10);
+        assertThat(excused(2)).isFalse();
+    }
+
+    private boolean excused(long kind) {
+        return route.excusesAsFirstPoll(endpoint, kind, nowNanos - 2_000 * MILLI, nowNanos);
+    }
 }
