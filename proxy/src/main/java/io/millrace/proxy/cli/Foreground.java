@@ -74,8 +74,11 @@ final class Foreground {
             PrintWriter failures = new PrintWriter(failure);
             ConfigReader.Valid read = ConfigFile.readToRunOrNull(file, failures);
             int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, started, upgrades);
-            err.print(failure);
-            err.flush();
+            // A needless flush would repeat a log line that once met a full disk.
+            if (!failure.toString().isEmpty()) {
+                err.print(failure);
+                err.flush();
+            }
             if (exitCode != ExitCode.FINE) {
                 upgrades.fail(exitCode, failure.toString());
             }
