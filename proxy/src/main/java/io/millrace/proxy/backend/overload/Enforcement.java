@@ -59,6 +59,9 @@ final class Enforcement {
     /** The patience of the clients whose leaving called for the limit; 0 if something else did. */
     long patienceNanos;
 
+    /** Whether a silence followed prompt responses, which load alone does not cause. */
+    boolean sudden;
+
     private long limitingSinceNanos;
     private int leftWithoutQueue;
 

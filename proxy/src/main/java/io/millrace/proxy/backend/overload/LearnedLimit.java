@@ -2,13 +2,13 @@ package io.millrace.proxy.backend.overload;
 
 import io.millrace.proxy.backend.overload.Enforcement.Phase;
 import io.millrace.proxy.backend.overload.QueueDetector.Backlog;
+import io.millrace.proxy.backend.overload.SilenceDetector.Silence;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The concurrency limit of one endpoint. There is none until a {@link QueueDetector} or a {@link Silence} calls for one, and it ends
+ * The concurrency limit of one endpoint. There is none until a {@link QueueDetector} or a {@link SilenceDetector} calls for one, and it ends
  * when requests no longer reach it.
  *
  * <p>Threading: any thread. Requests take its monitor only while there is a limit.
@@ -19,28 +19,21 @@ public final class LearnedLimit {
     /** A client that leaves sooner says nothing about the endpoint. */
     public static final long MIN_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** A client that waits longer than this, and than ten base latencies, is taken for a long poll. */
-    private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-    private static final long EXCUSED_NANOS = TimeUnit.SECONDS.toNanos(20);
+    /** A client that waits longer than this, while responses have not come close, is taken for a long poll. */
+    private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /** Enough requests to notice that a silent endpoint responds again. */
     private static final int SILENT_LIMIT = 2;
 
     private static final long BACKLOG_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
+    private record Detectors(QueueDetector queue, SilenceDetector silence) {}
 
     /** Null until the first request, so that pools without {@code overload} do not pay for it. */
-    private volatile @Nullable QueueDetector detector;
+    private volatile @Nullable Detectors detectors;
 
     private volatile @Nullable Enforcement enforcement;
 
-    /** Whether a growing queue has ever been seen here. Long waits are then no longer taken for long polls. */
-    private volatile boolean hasQueued;
-
-    private volatile boolean excused;
-    private volatile long excusedNanos;
     private int lastLimit;
     private double saturatedPerSecond;
 
@@ -51,10 +44,10 @@ public final class LearnedLimit {
         if (active != null && active.phase != Phase.OVERFLOW) {
             return new LimitState(true, active.search.limit(), active.search.baseNanos(), saturatedPerSecond);
         }
-        QueueDetector known = detector;
+        Detectors known = detectors;
         return known == null
                 ? LimitState.UNKNOWN
-                : new LimitState(false, lastLimit, known.baseNanos(), saturatedPerSecond);
+                : new LimitState(false, lastLimit, known.queue.baseNanos(), saturatedPerSecond);
     }
 
     /** Continues from what another process, or an earlier endpoint at the same address, has learned. */
@@ -154,13 +147,8 @@ public final class LearnedLimit {
     public void onResponse(@Nullable Permit permit, long kind, long latencyNanos, boolean success, long nowNanos) {
         QueueDetector queues = detector(nowNanos);
         queues.countAnswered();
-        Silence broken = silence.get();
-        if (broken != null) {
-            silence.set(null);
-            if (enforcement == null && broken.requests() > 1 && latencyNanos < broken.patienceNanos() / 2) {
-                excuseSilence(nowNanos);
-            }
-        }
+        silence(nowNanos).onResponse(latencyNanos, enforcement != null, nowNanos);
+        endIfSlowByNature(latencyNanos, nowNanos);
         boolean limited = enforcement != null && adjust(permit, kind, latencyNanos, success, nowNanos);
         if (!limited && success) {
             Backlog backlog = queues.sample(kind, latencyNanos, nowNanos);
@@ -177,11 +165,32 @@ public final class LearnedLimit {
         if (enforcement != null) {
             abandon(permit, late, nowNanos);
         }
-        if (late && !longPoll(waitedNanos, nowNanos)) {
-            Silence longer =
-                    silence.updateAndGet(before -> Silence.plus(before, kind, queuedNanos + waitedNanos, nowNanos));
-            if (longer != null && longer.lasts(nowNanos)) {
-                onSilence(longer, nowNanos);
+        if (late && !longPoll(kind, waitedNanos, nowNanos)) {
+            Silence lasting = silence(nowNanos)
+                    .onLeft(kind, queuedNanos + waitedNanos, detector(nowNanos).gapNanos(), nowNanos);
+            if (lasting != null && (enforcement != null || !silence(nowNanos).excused(nowNanos))) {
+                onSilence(lasting, nowNanos);
+            }
+        }
+    }
+
+    /** A response has come after {@link #onUnanswered}, as it does when an HTTP/1 client leaves with a FIN. */
+    public void onLateResponse(long latencyNanos, long nowNanos) {
+        silence(nowNanos).renewExcuse(latencyNanos, nowNanos);
+        endIfSlowByNature(latencyNanos, nowNanos);
+    }
+
+    private void endIfSlowByNature(long latencyNanos, long nowNanos) {
+        if (enforcement == null) {
+            return;
+        }
+        synchronized (this) {
+            Enforcement active = enforcement;
+            if (active != null
+                    && active.sudden
+                    && latencyNanos > Math.max(active.patienceNanos, nowNanos - active.sinceNanos)
+                    && silence(nowNanos).showsNoQueue(latencyNanos, active.sinceNanos, nowNanos)) {
+                end(active, nowNanos);
             }
         }
     }
@@ -190,27 +199,20 @@ public final class LearnedLimit {
         Enforcement active = active(nowNanos);
         if (active != null && !active.onUnanswered(permit, late, nowNanos)) {
             end(active, nowNanos);
-            excuseSilence(nowNanos);
+            silence(nowNanos).excuse(nowNanos);
         }
     }
 
-    /** Clients leave although others are served promptly, so their leaving says nothing for a while. */
-    private void excuseSilence(long nowNanos) {
-        excusedNanos = nowNanos;
-        excused = true;
-    }
-
-    private boolean longPoll(long nanos, long nowNanos) {
-        return !hasQueued
-                && nanos > LONG_POLL_NANOS
-                && nanos > 10 * detector(nowNanos).baseNanos();
+    private boolean longPoll(long kind, long waitedNanos, long nowNanos) {
+        QueueDetector queues = detector(nowNanos);
+        boolean patient = waitedNanos > LONG_POLL_NANOS && waitedNanos > 2 * queues.inOrderNanos();
+        return enforcement == null && (patient || queues.longPoll(kind, waitedNanos, nowNanos));
     }
 
     // ---- changes of phase
 
     private synchronized void onBacklog(Backlog backlog, long nowNanos) {
         if (!enforced(nowNanos)) {
-            hasQueued = true;
             Enforcement active =
                     enforce(Phase.BACKLOG, backlog.limit(), backlog.serviceNanos(), backlog.kinds(), nowNanos);
             active.waitNanos = backlog.waitNanos();
@@ -220,13 +222,16 @@ public final class LearnedLimit {
 
     private synchronized void onSilence(Silence seen, long nowNanos) {
         Enforcement active = active(nowNanos);
-        if (active == null && excused && nowNanos - excusedNanos < EXCUSED_NANOS) {
-            return;
-        }
-        if (active == null || active.phase == Phase.OVERFLOW || active.phase == Phase.LIMITING) {
+        if (active != null && active.unproven() && active.search.limit() <= SILENT_LIMIT) {
+            active.phase = Phase.SILENT;
+            active.waitNanos = active.patienceNanos;
+        } else if (active == null || active.phase != Phase.BACKLOG) {
+            long lastNanos = detector(nowNanos).inOrderNanos();
+            boolean sudden = !enforced(nowNanos) && lastNanos > 0 && lastNanos < seen.patienceNanos() / 2;
             int limit = 3 * detector(nowNanos).baseNanos() > seen.patienceNanos() ? 1 : SILENT_LIMIT;
             active = enforce(Phase.SILENT, limit, usualNanos(nowNanos), 0, nowNanos);
             active.waitNanos = seen.patienceNanos();
+            active.sudden = sudden;
             active.patienceNanos = seen.patienceNanos();
         }
         active.kinds |= seen.kinds();
@@ -303,15 +308,23 @@ public final class LearnedLimit {
     }
 
     private QueueDetector detector(long nowNanos) {
-        QueueDetector known = detector;
+        return detectors(nowNanos).queue;
+    }
+
+    private SilenceDetector silence(long nowNanos) {
+        return detectors(nowNanos).silence;
+    }
+
+    private Detectors detectors(long nowNanos) {
+        Detectors known = detectors;
         if (known != null) {
             return known;
         }
         synchronized (this) {
-            if (detector == null) {
-                detector = new QueueDetector(nowNanos);
+            if (detectors == null) {
+                detectors = new Detectors(new QueueDetector(nowNanos), new SilenceDetector(nowNanos));
             }
-            return detector;
+            return detectors;
         }
     }
 }

@@ -186,7 +186,8 @@ final class LimitSearch {
         // A base that was raised has to prove itself again now and then.
         baseNanos = Math.max(lowestBaseNanos, baseNanos - baseNanos / 64);
         ceiling = Math.min(REGROWTH * ceiling, MAX_LIMIT);
-        long delayNanos = quickNanos - baseNanos;
+        // The quickest of a few responses is slower than the base by chance alone.
+        long delayNanos = Math.max(0, quickNanos - baseNanos - (meanNanos - quickNanos) / (round.size() - 1));
         long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (meanNanos - quickNanos));
         // Under a low limit, most of the spread comes from the queue itself.
         long serviceNanos = baseNanos + (long) (Math.max(0, spreadNanos) * limit / (limit + 4));

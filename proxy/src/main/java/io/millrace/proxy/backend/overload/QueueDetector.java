@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.overload;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -42,6 +43,8 @@ final class QueueDetector {
         }
     }
 
+    private record LongPolls(long seenNanos, long latencyNanos, long kinds) {}
+
     private record Counts(long atNanos, long sent, long answered, long latencyNanos) {
 
         long sentNanos() {
@@ -52,6 +55,8 @@ final class QueueDetector {
     private static final long SAMPLE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long NOTICEABLE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long HARMFUL_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long MAX_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LONG_POLL_MEMORY_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long RATE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The base latency rises this slowly, so that it does not follow a queue. */
@@ -65,10 +70,10 @@ final class QueueDetector {
     private static final int MAX_LOAD = 20;
     private static final int MIN_EXCESS = 8;
 
-    /** A run of delayed responses outlasts one quick response of another kind for this many of its own. */
-    private static final int DELAYED_PER_QUICK = 3;
+    /** A run of delayed responses outlasts this many quick responses of other kinds for each of its own. */
+    private static final int QUICK_PER_DELAYED = 2;
 
-    private static final int MAX_CREDIT = 4 * DELAYED_PER_QUICK;
+    private static final int MAX_CREDIT = 8 * QUICK_PER_DELAYED;
 
     private final LongAdder sent = new LongAdder();
     private final LongAdder answered = new LongAdder();
@@ -76,6 +81,9 @@ final class QueueDetector {
     private volatile long sampledNanos;
     private volatile long baseNanos;
     private volatile boolean restarted;
+    private volatile long gapNanos;
+    private volatile long inOrderNanos;
+    private volatile @Nullable LongPolls longPolls;
 
     // Guarded by `sampling`.
     private final Latencies recent = new Latencies(BASE_SAMPLES);
@@ -113,6 +121,34 @@ final class QueueDetector {
         return baseNanos;
     }
 
+    /** The usual time between responses. */
+    long gapNanos() {
+        return gapNanos;
+    }
+
+    /** The latency of the last response that no later request had overtaken; 0 for none. */
+    long inOrderNanos() {
+        return inOrderNanos;
+    }
+
+    /** Whether requests of this kind have lately taken about so long by nature. */
+    boolean longPoll(long kind, long waitedNanos, long nowNanos) {
+        LongPolls seen = recentLongPolls(nowNanos);
+        return seen != null && RequestKinds.covers(seen.kinds, kind) && waitedNanos < 3 * seen.latencyNanos / 2;
+    }
+
+    private @Nullable LongPolls recentLongPolls(long nowNanos) {
+        LongPolls seen = longPolls;
+        return seen != null && nowNanos - seen.seenNanos < LONG_POLL_MEMORY_NANOS ? seen : null;
+    }
+
+    private void noteLongPoll(long kind, long latencyNanos, long nowNanos) {
+        if (latencyNanos > RATE_WINDOW_NANOS + 4 * inOrderNanos) {
+            LongPolls seen = Objects.requireNonNullElse(recentLongPolls(nowNanos), new LongPolls(nowNanos, 0, 0));
+            longPolls = new LongPolls(seen.seenNanos, Math.max(seen.latencyNanos, latencyNanos), seen.kinds | kind);
+        }
+    }
+
     /** Forgets the evidence so far. */
     void restart(long nextBaseNanos) {
         baseNanos = nextBaseNanos;
@@ -134,6 +170,7 @@ final class QueueDetector {
             return null;
         }
         try {
+            gapNanos = (3 * gapNanos + Math.min(nowNanos - sampledNanos, MAX_GAP_NANOS)) / 4;
             sampledNanos = nowNanos;
             if (restarted) {
                 restarted = false;
@@ -143,8 +180,10 @@ final class QueueDetector {
             }
             learnBase(latencyNanos, nowNanos);
             if (overtaken(kind, nowNanos - latencyNanos)) {
+                noteLongPoll(kind, latencyNanos, nowNanos);
                 return null;
             }
+            inOrderNanos = latencyNanos;
             if (!delayed(latencyNanos)) {
                 testedNanos = 0;
                 run = run != null && run.survivesQuick(kind) ? run : null;
@@ -212,7 +251,7 @@ final class QueueDetector {
         }
 
         boolean survivesQuick(long kind) {
-            credit -= DELAYED_PER_QUICK;
+            credit--;
             return credit > 0 && (kinds & kind) == 0;
         }
 
@@ -223,7 +262,7 @@ final class QueueDetector {
             }
             newestSentNanos = now.sentNanos();
             kinds |= kind;
-            credit = Math.min(credit + 1, MAX_CREDIT);
+            credit = Math.min(credit + QUICK_PER_DELAYED, MAX_CREDIT);
             lowestNanos = Math.min(lowestNanos, latencyNanos);
             if (now.atNanos - nextRateStart.atNanos > RATE_WINDOW_NANOS / 2 + 2 * baseNanos
                     && now.answered - nextRateStart.answered >= BASE_SAMPLES) {

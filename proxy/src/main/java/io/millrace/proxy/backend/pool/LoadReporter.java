@@ -17,6 +17,7 @@ public final class LoadReporter {
 
     private @Nullable LearnedLimit limit;
     private @Nullable EndpointSlot slot;
+    private boolean unanswered;
     private long kind;
     private long begunNanos;
     private long connectNanos;
@@ -28,6 +29,7 @@ public final class LoadReporter {
         kind = requestKind;
         begunNanos = nowNanos;
         connectNanos = 0;
+        unanswered = false;
         limit.onSent(nowNanos);
         if (limit.enforced(nowNanos)) {
             pool.counters().limiter().engage(nowNanos);
@@ -39,7 +41,9 @@ public final class LoadReporter {
     }
 
     public void onResponse(int status, long sentNanos, long nowNanos) {
-        if (limit != null) {
+        if (limit != null && unanswered) {
+            limit.onLateResponse(connectNanos + nowNanos - sentNanos, nowNanos);
+        } else if (limit != null) {
             limit.onResponse(permit(), kind, Math.max(1, connectNanos + nowNanos - sentNanos), status < 400, nowNanos);
             if (slot != null) {
                 slot.onResponse();
@@ -50,11 +54,11 @@ public final class LoadReporter {
 
     /** The endpoint has had the whole request since {@code sentNanos}, and nobody waits for its response any more. */
     public void onUnanswered(long sentNanos, long nowNanos) {
-        if (limit != null) {
+        if (limit != null && !unanswered) {
+            unanswered = true;
             long queuedNanos = slot == null ? 0 : slot.waitedNanos(nowNanos);
             limit.onUnanswered(permit(), kind, queuedNanos, connectNanos + nowNanos - sentNanos, nowNanos);
         }
-        end();
     }
 
     public void end() {

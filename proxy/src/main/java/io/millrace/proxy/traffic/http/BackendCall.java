@@ -398,17 +398,16 @@ public final class BackendCall {
 
     /** A FIN long after the request is a client that has given up. One right behind it may be a half-close. */
     void onClientInputEnded() {
-        if (exchange.ageNanos() >= LearnedLimit.MIN_PATIENCE_NANOS) {
-            endAttempt();
+        if (exchange.ageNanos() >= LearnedLimit.MIN_PATIENCE_NANOS && awaitsHead()) {
+            load.onUnanswered(passage.sentNanos(), worker.nowNanos());
         }
     }
 
     private void endAttempt() {
         if (awaitsHead()) {
             load.onUnanswered(passage.sentNanos(), worker.nowNanos());
-        } else {
-            load.end();
         }
+        load.end();
     }
 
     /** Gives up the search and the connection, which {@code reuse} keeps for the next request. Harmless when idle. */

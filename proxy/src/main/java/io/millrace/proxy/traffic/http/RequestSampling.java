@@ -128,7 +128,7 @@ final class RequestSampling {
     }
 
     /** A hash of the method, the path and the names in the query. Parts with a digit are left out as identifiers. */
-    private static int kind(RequestHead head) {
+    static int kind(RequestHead head) {
         byte[] bytes = head.bytes();
         int kind = head.method().name().hashCode();
         int part = 0;

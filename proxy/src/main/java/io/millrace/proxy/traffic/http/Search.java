@@ -12,7 +12,6 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -96,9 +95,8 @@ final class Search implements EndpointSlot.Waiter {
      */
     void begin(Pool searched, long hashKey, long nowNanos) {
         usePool(searched, hashKey);
-        RequestHead head = exchange.head();
         kind = searched.controlsOverload()
-                ? RequestKinds.of(owner.request.plan().label(), head.bytes(), head.pathStart(), head.pathEnd())
+                ? RequestKinds.of(owner.request.plan().label().hashCode() + RequestSampling.kind(exchange.head()))
                 : 0;
         tried = null;
         lost = null;

@@ -129,4 +129,53 @@ final class NoHarmSimulationTest {
             site.run(60);
         });
     }
+
+    @Test
+    void clientsAbandonRequestsForManyPathsWhileTheOthersAreFew() {
+        assertAllServed(SPARE, (site, clients) -> {
+            clients.rate(2);
+            site.run(20);
+            for (int path = 0; path < 60; path++) {
+                Clients impatient = site.clients("/search/" + path, random -> 3);
+                impatient.patience = 1.2;
+                impatient.rate(0.5);
+            }
+            site.run(40);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10})
+    void longPollsAreRenewedWhileNothingHappens(int renewalSeconds) {
+        assertAllServed(SPARE, (site, clients) -> {
+            clients.patience = renewalSeconds;
+            clients.cost = random -> 2 * random.nextExponential();
+            clients.rate(10);
+            site.run(60);
+            clients.cost = random -> 1000;
+            site.run(30);
+            assertThat(site.limits()).noneMatch(LimitState::enforced);
+
+            clients.cost = random -> random.nextDouble(2);
+            site.run(renewalSeconds + 1);
+            site.measure(20);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2", "false, 6"})
+    void patientClientsOfASlowDatabaseAreServedThoughMostLeave(boolean fin, int patientPerSecond) {
+        assertAllServed(SPARE, (site, clients) -> {
+            Clients impatient = site.clients("/", clients.cost);
+            impatient.leavesWithFin = fin;
+            impatient.rate(30);
+            clients.patience = 6;
+            clients.rate(patientPerSecond);
+            site.run(10);
+            clients.cost = random -> random.nextDouble(3.9, 4.1);
+            impatient.cost = clients.cost;
+            site.run(12);
+            site.measure(60);
+        });
+    }
 }

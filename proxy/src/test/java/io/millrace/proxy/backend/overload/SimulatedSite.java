@@ -13,7 +13,6 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.SimulatedWorkers;
 import io.millrace.proxy.net.loop.Worker;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,6 +175,7 @@ final class SimulatedSite {
         int status = 200;
         boolean needsWorker = true;
         boolean sticky;
+        boolean leavesWithFin;
 
         /** Whether each client sends its next request when the last has ended. */
         boolean closedLoop;
@@ -191,7 +191,7 @@ final class SimulatedSite {
         private Object stream = new Object();
 
         private Clients(String path, ToDoubleFunction<SplittableRandom> cost) {
-            this.kind = RequestKinds.of("route", path.getBytes(StandardCharsets.US_ASCII), 0, path.length());
+            this.kind = RequestKinds.of(path.hashCode());
             this.cost = cost;
         }
 
@@ -309,6 +309,9 @@ final class SimulatedSite {
             }
             ended = true;
             load.onUnanswered(passage.sentNanos(), nowNanos);
+            if (!clients.leavesWithFin) {
+                load.end();
+            }
             passage.end();
             if (slot != null) {
                 slot.release();
