@@ -67,6 +67,7 @@ final class Enforcement {
 
     private long reachedNanos;
     private long longRunningLead;
+    private final InstantResponses instant = new InstantResponses();
     private int errors;
     private long measuredSinceNanos;
     private long answeredBefore;
@@ -99,13 +100,17 @@ final class Enforcement {
         if (success && disprovedBy(permit, kind, latencyNanos, nowNanos)) {
             return false;
         }
-        if (success && search.queued(latencyNanos)) {
+        if (success && search.queued(latencyNanos) && latencyNanos > search.usualNanos() / 2) {
             kinds |= kind;
         }
         if (phase == Phase.SILENT) {
             beginLimiting(nowNanos);
         }
         if (permit == null || permit.issuedNanos - sinceNanos < 0) {
+            return true;
+        }
+        if (!unproven() && instant.isException(latencyNanos, Math.max(waitNanos, search.usualNanos()))) {
+            permits.cancel(permit);
             return true;
         }
         boolean telling = permits.answer(permit) && success;

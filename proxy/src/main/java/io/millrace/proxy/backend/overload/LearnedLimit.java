@@ -42,7 +42,8 @@ public final class LearnedLimit {
     public synchronized LimitState state(long nowNanos) {
         Enforcement active = active(nowNanos);
         if (active != null && active.phase != Phase.OVERFLOW) {
-            return new LimitState(true, active.search.limit(), active.search.baseNanos(), saturatedPerSecond);
+            return new LimitState(
+                    !active.unproven(), active.search.limit(), active.search.baseNanos(), saturatedPerSecond);
         }
         Detectors known = detectors;
         return known == null

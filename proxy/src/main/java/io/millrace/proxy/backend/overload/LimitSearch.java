@@ -42,6 +42,7 @@ final class LimitSearch {
     }
 
     private final Latencies round = new Latencies(64);
+    private final MeanLatency mean = new MeanLatency();
     private long roundStartNanos;
     private boolean reached;
     private int roundsToProbe = ROUNDS_PER_PROBE / 3;
@@ -155,6 +156,9 @@ final class LimitSearch {
     boolean add(long issuedNanos, long latencyNanos, long nowNanos) {
         // A round ends before its slowest requests do, so the mean is taken across rounds.
         usualNanos += (latencyNanos - usualNanos) / (ENOUGH_SAMPLES + limit() / 4);
+        if (quickNanos > 0 || issuedNanos - roundStartNanos >= 0) {
+            mean.add(latencyNanos, limit());
+        }
         if (issuedNanos - roundStartNanos < 0) {
             return false;
         }
@@ -163,7 +167,7 @@ final class LimitSearch {
         if (round.size() < needed || nowNanos - roundStartNanos < 3 * usualNanos / 2 + JITTER_NANOS / 2) {
             return false;
         }
-        long earlierNanos = quickNanos;
+        long earlierNanos = probedNanos();
         quickNanos = round.quickNanos();
         meanNanos = round.meanNanos();
         usualNanos = Math.max(usualNanos, quickNanos);
@@ -191,6 +195,10 @@ final class LimitSearch {
         long spreadNanos = Math.min(usualNanos - quickNanos, 2 * (meanNanos - quickNanos));
         // Under a low limit, most of the spread comes from the queue itself.
         long serviceNanos = baseNanos + (long) (Math.max(0, spreadNanos) * limit / (limit + 4));
+        if (mean.dwarfs(baseNanos)) {
+            delayNanos = mean.bound(delayNanos, usualNanos);
+            serviceNanos = mean.lowestNanos();
+        }
         double targetNanos = targetDelayNanos(serviceNanos, limit);
         starting &= delayNanos < targetNanos / 2;
         double factor = starting ? 2 : Math.pow((serviceNanos + targetNanos) / (serviceNanos + delayNanos), 0.7);
@@ -207,17 +215,19 @@ final class LimitSearch {
     }
 
     private void endProbe(long earlierNanos) {
-        double halved = limit() == 1 ? (double) earlierNanos / quickNanos : (double) quickNanos / earlierNanos;
+        double halved = limit() == 1 ? (double) earlierNanos / probedNanos() : (double) probedNanos() / earlierNanos;
         roundsToProbe = ROUNDS_PER_PROBE;
         boolean unchanged = halved > UNCHANGED && halved < 1 / FALLEN;
-        boolean delayed = quickNanos > baseNanos + targetDelayNanos(baseNanos, limit);
-        futileProbes = unchanged && delayed && probe == Probe.AFTER_FALL ? futileProbes + 1 : 0;
-        boolean obvious = limit() >= MIN_SAMPLES && quickNanos > baseNanos + 2 * targetDelayNanos(baseNanos, limit);
+        long unloadedNanos = mean.dwarfs(baseNanos) ? mean.lowestNanos() : baseNanos;
+        double targets = (probedNanos() - unloadedNanos) / targetDelayNanos(unloadedNanos, limit);
+        futileProbes = unchanged && targets > 1 && probe == Probe.AFTER_FALL ? futileProbes + 1 : 0;
+        boolean obvious = limit() >= MIN_SAMPLES && targets > 2;
         if (futileProbes > (obvious ? 0 : 1)) {
             // The requests themselves have become slower.
             futileProbes = 0;
             baseNanos = Math.min(quickNanos, earlierNanos);
             roundsToProbe = ROUNDS_PER_PROBE / 6;
+            mean.raiseLowest(meanNanos);
             setLimit(peak);
         } else if (futileProbes == 0 && probe == Probe.AFTER_FALL) {
             peak = limit;
@@ -231,6 +241,10 @@ final class LimitSearch {
         }
         probe = Probe.NONE;
         lowerBase();
+    }
+
+    private long probedNanos() {
+        return mean.dwarfs(baseNanos) ? meanNanos : quickNanos;
     }
 
     private void lowerBase() {

@@ -63,6 +63,6 @@ final class Permits {
         if (permit.abandoned) {
             return overtaken(permit) || ageNanos > usualNanos;
         }
-        return ageNanos > OVERTAKEN_LEASE * usualNanos + (overtaken(permit) ? 0 : MIN_LEASE_NANOS);
+        return ageNanos > OVERTAKEN_LEASE * usualNanos + (overtaken(permit) ? MIN_LEASE_NANOS / 4 : MIN_LEASE_NANOS);
     }
 }

@@ -39,7 +39,9 @@ final class QueueDetector {
 
         /** Whether a response, {@code sinceNanos} later, is too quick to have waited in this queue. */
         boolean disprovedBy(long kind, long latencyNanos, long sinceNanos) {
-            return (kinds & kind) != 0 && latencyNanos < (floorNanos + sinceNanos * (1 - 1 / load) / 2) / GROWTH;
+            return (kinds & kind) != 0
+                    && latencyNanos >= InstantResponses.MAX_NANOS
+                    && latencyNanos < (floorNanos + sinceNanos * (1 - 1 / load) / 2) / GROWTH;
         }
     }
 
@@ -92,6 +94,7 @@ final class QueueDetector {
     /** The latency at which a slow rise last called for a limit; 0 once a response has been prompt again. */
     private long testedNanos;
 
+    private final InstantResponses instant = new InstantResponses();
     private long samples;
     private final long createdNanos;
     private long baseUpdatedNanos;
@@ -177,6 +180,9 @@ final class QueueDetector {
                 run = null;
                 recent.clear();
                 baseUpdatedNanos = nowNanos;
+            }
+            if (instant.isException(latencyNanos, inOrderNanos)) {
+                return null;
             }
             learnBase(latencyNanos, nowNanos);
             if (overtaken(kind, nowNanos - latencyNanos)) {

@@ -87,7 +87,7 @@ final class ExchangeRecorder {
         failure = null;
         countsBytes = true;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
-        outcome.begin(plan.tally(), RequestKinds.of("", head.bytes(), head.pathStart(), head.pathEnd()), nowNanos);
+        outcome.begin(plan.tally(), RequestKinds.of(RequestSampling.kind(head)), nowNanos);
         if (marksShared) {
             marks = new Marks();
             marksShared = false;

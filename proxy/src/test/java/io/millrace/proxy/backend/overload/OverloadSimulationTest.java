@@ -202,14 +202,15 @@ final class OverloadSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/, 20, 200", "/ping, 0.001, 200", "/, 0.001, 404"})
-    void requestsThatNeedNoWorkerDoNotMisleadTheLimit(String path, double seconds, int status) {
+    @CsvSource({"/, 20, 200, 4", "/static, 0.001, 200, 20", "/, 0.002, 200, 4", "/, 0.002, 200, 20", "/, 0.001, 404, 4"
+    })
+    void requestsThatNeedNoWorkerDoNotMisleadTheLimit(String path, double seconds, int status, int perSecond) {
         start(1, 4, ONE);
         Clients others = site.clients(path, random -> seconds);
         others.needsWorker = false;
         others.patience = 60;
         others.status = status;
-        others.rate(4);
+        others.rate(perSecond);
         offer(2 * CAPACITY, 10);
         assertServes(CAPACITY, 60);
     }
