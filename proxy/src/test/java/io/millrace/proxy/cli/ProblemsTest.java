@@ -100,11 +100,11 @@ class ProblemsTest {
     }
 
     @Test
-    void aDeadPoolAndItsUnservedClientsAreOneProblem() throws CommandFailure {
+    void aDeadPoolAndItsUnservedClientsKeepTheirReleasedIds() throws CommandFailure {
         StatusReport status = status("'pools': [{'name': 'p', 'mode': 'none', 'failedPercent': 100, 'recent': {}}]");
         ProblemReport unserved = new ProblemReport("failures p", Severity.CRITICAL, "pool p: why; key", "p", null);
         assertThat(lines(status.withProblems(List.of(), List.of(unserved))))
-                .containsExactly("pool p: nobody can serve; 0 of 0 endpoints are available; why; key");
+                .containsExactly("pool p: why; key", "pool p: nobody can serve; 0 of 0 endpoints are available");
     }
 
     @Test

@@ -155,6 +155,11 @@ final class Enforcement {
                         && backlog.disprovedBy(kind, latencyNanos, nowNanos - sinceNanos));
     }
 
+    /** Whether the backlog has neither cost a client nor come back as the limit grew. */
+    boolean mayBeFalseAlarm() {
+        return backlog != null && !clientsLeft && search.starting();
+    }
+
     boolean unproven() {
         return patienceNanos > 0 && search.starting();
     }

@@ -70,10 +70,10 @@ public final class LearnedLimit {
         return phase(nowNanos) == Phase.BACKLOG;
     }
 
-    /** Whether the limit rests only on clients that left, which long polls explain as well as overload does. */
+    /** Whether long polls or chance still explain the limit as well as overload does, so that nothing may be shed. */
     public synchronized boolean unproven(long nowNanos) {
         Enforcement active = active(nowNanos);
-        return active != null && active.unproven();
+        return active != null && (active.unproven() || active.mayBeFalseAlarm());
     }
 
     public boolean enforced(long nowNanos) {
@@ -144,6 +144,11 @@ public final class LearnedLimit {
         detector(nowNanos).countSent();
     }
 
+    /** A request has ended before the endpoint had all of it. */
+    public void onWithdrawn(long nowNanos) {
+        detector(nowNanos).countWithdrawn();
+    }
+
     /** A response head has come. The latency of an error is ignored, because errors are often quick. */
     public void onResponse(@Nullable Permit permit, long kind, long latencyNanos, boolean success, long nowNanos) {
         QueueDetector queues = detector(nowNanos);
@@ -161,10 +166,13 @@ public final class LearnedLimit {
 
     /** The client has left, or a timeout has ended the wait, while the endpoint had the whole request. */
     public void onUnanswered(@Nullable Permit permit, long kind, long queuedNanos, long waitedNanos, long nowNanos) {
+        detector(nowNanos).countWithdrawn();
         boolean late = waitedNanos >= MIN_PATIENCE_NANOS
                 && waitedNanos > detector(nowNanos).baseNanos();
         if (enforcement != null) {
-            abandon(permit, late, nowNanos);
+            boolean byNature = detector(nowNanos).answeredSince(nowNanos - waitedNanos)
+                    || detector(nowNanos).longPoll(kind, waitedNanos, nowNanos);
+            abandon(permit, late && (permit != null || !byNature), nowNanos);
         }
         if (late && !longPoll(kind, waitedNanos, nowNanos)) {
             Silence lasting = silence(nowNanos)

@@ -85,6 +85,7 @@ final class QueueDetector {
     private volatile boolean restarted;
     private volatile long gapNanos;
     private volatile long inOrderNanos;
+    private volatile long inOrderSentNanos;
     private volatile @Nullable LongPolls longPolls;
 
     // Guarded by `sampling`.
@@ -109,6 +110,16 @@ final class QueueDetector {
 
     void countSent() {
         sent.increment();
+    }
+
+    /** A request has ended without a response. Left in the count, it would look like one that still waits. */
+    void countWithdrawn() {
+        sent.decrement();
+    }
+
+    /** Whether a request that was sent later than this has had its response. */
+    boolean answeredSince(long sentNanos) {
+        return inOrderNanos > 0 && inOrderSentNanos - sentNanos > 0;
     }
 
     void countAnswered() {
@@ -189,6 +200,7 @@ final class QueueDetector {
                 noteLongPoll(kind, latencyNanos, nowNanos);
                 return null;
             }
+            inOrderSentNanos = nowNanos - latencyNanos;
             inOrderNanos = latencyNanos;
             if (!delayed(latencyNanos)) {
                 testedNanos = 0;
@@ -282,7 +294,8 @@ final class QueueDetector {
                 return null;
             }
             risen.add(latencyNanos);
-            return risen.size() < MIN_RISEN_SAMPLES ? null : backlog(now);
+            int needed = longPoll(kind, latencyNanos, now.atNanos) ? 3 * MIN_RISEN_SAMPLES : MIN_RISEN_SAMPLES;
+            return risen.size() < needed ? null : backlog(now);
         }
 
         private @Nullable Backlog backlog(Counts now) {
@@ -295,7 +308,9 @@ final class QueueDetector {
             long waitNanos = (long) (floorNanos * load);
             long excess = (now.sent - beforeRise.sent) - (now.answered - beforeRise.answered);
             // Three standard deviations of the requests in flight, when they arrive at random.
-            double byChance = Math.max(MIN_EXCESS, 3 * Math.sqrt(perNano * meanNanos));
+            long inFlightBefore = Math.min(beforeRise.sent - beforeRise.answered, MIN_EXCESS);
+            double variance = Math.max(perNano * meanNanos, 2.0 * inFlightBefore);
+            double byChance = Math.max(MIN_EXCESS, 3 * Math.sqrt(variance));
             if (load <= 1 || excess < byChance || waitNanos - baseNanos < HARMFUL_WAIT_NANOS) {
                 return null;
             }

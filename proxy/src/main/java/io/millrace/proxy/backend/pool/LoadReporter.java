@@ -24,6 +24,7 @@ public final class LoadReporter {
 
     /** An endpoint has been picked. {@code taken} is null unless the pool limits requests at present. */
     public void begin(Pool pool, Endpoint endpoint, @Nullable EndpointSlot taken, long requestKind, long nowNanos) {
+        end();
         limit = endpoint.learnedLimit();
         slot = taken;
         kind = requestKind;
@@ -49,7 +50,8 @@ public final class LoadReporter {
                 slot.onResponse();
             }
         }
-        end();
+        limit = null;
+        slot = null;
     }
 
     /** The endpoint has had the whole request since {@code sentNanos}, and nobody waits for its response any more. */
@@ -62,6 +64,9 @@ public final class LoadReporter {
     }
 
     public void end() {
+        if (limit != null && !unanswered) {
+            limit.onWithdrawn(begunNanos);
+        }
         limit = null;
         slot = null;
     }

@@ -3,9 +3,9 @@ package io.millrace.proxy.control.report;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,24 +27,14 @@ public record ProblemList(
         return new ProblemList(List.copyOf(all.subList(0, kept)), all.size() - kept);
     }
 
-    /** Unserved clients come first. Their problem replaces a plainer one with its ID, and joins that of a dead pool. */
+    /** Unserved clients come first. Their problem replaces a plainer one with its ID. */
     private static List<ProblemReport> merged(
             List<ProblemReport> core, List<ProblemReport> ofFeatures, List<ProblemReport> watched) {
-        Map<String, ProblemReport> first = new LinkedHashMap<>();
-        watched.forEach(problem -> first.put(problem.id(), problem));
-        List<ProblemReport> all = new ArrayList<>();
-        for (ProblemReport problem :
-                Stream.concat(core.stream(), ofFeatures.stream()).toList()) {
-            String pool = problem.pool();
-            ProblemReport unserved = problem.id().equals("service " + pool) ? first.remove("failures " + pool) : null;
-            if (unserved != null) {
-                String text = problem.text() + ";" + unserved.text().substring(("pool " + pool + ":").length());
-                first.put(problem.id(), new ProblemReport(problem.id(), unserved.severity(), text, pool, null));
-            } else if (!first.containsKey(problem.id())) {
-                all.add(problem);
-            }
-        }
-        all.addAll(0, first.values());
+        Set<String> replaced = watched.stream().map(ProblemReport::id).collect(Collectors.toSet());
+        List<ProblemReport> all = new ArrayList<>(watched);
+        Stream.concat(core.stream(), ofFeatures.stream())
+                .filter(problem -> !replaced.contains(problem.id()))
+                .forEach(all::add);
         return all;
     }
 }

@@ -396,8 +396,8 @@ public final class BackendCall {
         search.releaseSlot();
     }
 
-    /** A FIN long after the request is a client that has given up. One right behind it may be a half-close. */
-    void onClientInputEnded() {
+    /** The client has left or sent FIN, and the call may go on. A FIN right behind the request may be a half-close. */
+    void onClientGone() {
         if (exchange.ageNanos() >= LearnedLimit.MIN_PATIENCE_NANOS && awaitsHead()) {
             load.onUnanswered(passage.sentNanos(), worker.nowNanos());
         }

@@ -523,6 +523,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** Ends without telling the client, which has left or is told by its connection: nothing more reaches the backend. */
     public void abandon(Failure failure) {
         if (state != State.IDLE) {
+            reportClientGone();
             recorder.failed(failure, phase(), answering() || state == State.RESPONDING);
             end(false);
         }
@@ -532,7 +533,14 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void onClientInputEnded() {
         if (state != State.IDLE && state != State.RESPONDING && !answering()) {
             recorder.outcome.inputEnded(phase(), worker.nowNanos());
-            backend.onClientInputEnded();
+            reportClientGone();
+        }
+    }
+
+    private void reportClientGone() {
+        backend.onClientGone();
+        if (interception != null) {
+            interception.onClientGone();
         }
     }
 

@@ -133,6 +133,10 @@ public final class Fetch {
         return last;
     }
 
+    void onClientGone() {
+        exchange.backend().onClientGone();
+    }
+
     void addTo(Footprint footprint) {
         exchange.addTo(footprint);
     }

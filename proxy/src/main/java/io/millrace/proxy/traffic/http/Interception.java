@@ -155,6 +155,12 @@ public final class Interception {
         affinityCookie = cookie;
     }
 
+    void onClientGone() {
+        if (fetch != null) {
+            fetch.onClientGone();
+        }
+    }
+
     void passInterim(ResponseHead interim) {
         if (!responding) {
             responder.sendInterim(interim);

@@ -154,7 +154,8 @@ final class NoHarmSimulationTest {
             site.run(60);
             clients.cost = random -> 1000;
             site.run(30);
-            assertThat(site.limits()).noneMatch(LimitState::enforced);
+            assertThat(clients.shed).isZero();
+            assertThat(site.pool().counters().limiter().waiting()).isZero();
 
             clients.cost = random -> random.nextDouble(2);
             site.run(renewalSeconds + 1);
@@ -176,6 +177,19 @@ final class NoHarmSimulationTest {
             impatient.cost = clients.cost;
             site.run(12);
             site.measure(60);
+        });
+    }
+
+    @Test
+    void abandonedRequestsAmongVaryingLatenciesAreNoQueue() {
+        assertAllServed(SPARE, (site, clients) -> {
+            Clients impatient = site.clients("/", random -> 5);
+            impatient.patience = 0.7;
+            impatient.rate(20);
+            clients.patience = 20;
+            clients.cost = random -> 0.5 * random.nextExponential();
+            clients.rate(10);
+            site.run(120);
         });
     }
 }
