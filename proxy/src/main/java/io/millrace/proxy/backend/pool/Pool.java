@@ -113,7 +113,7 @@ public final class Pool {
         if (limit.backlogged(nowNanos)) {
             return PoolSampler.Pressure.BACKLOGGED;
         }
-        return limit.state(nowNanos).enforced() ? PoolSampler.Pressure.LIMITED : PoolSampler.Pressure.NONE;
+        return limit.enforced(nowNanos) ? PoolSampler.Pressure.LIMITED : PoolSampler.Pressure.NONE;
     }
 
     /** Null without {@code overload}. */
