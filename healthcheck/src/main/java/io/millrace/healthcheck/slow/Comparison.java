@@ -30,6 +30,9 @@ final class Comparison {
     /** The queue of a well used endpoint makes responses somewhat late for many seconds, by chance. */
     private static final long MILD_LASTING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+    /** How long the others must have served in time. The rest of a lasting slowdown passes before trials begin. */
+    private static final long CONTRAST_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
+
     private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LONGEST_ROUND_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -149,7 +152,8 @@ final class Comparison {
                     && !found.recovered(quickNanos)
                     && !found.servedOthersMeanwhile(quickNanos, nowNanos)
                     && (controls == null || controls.confirm(elsewhere, lateNanos, nowNanos))
-                    && differs(found, elsewhere, lateNanos);
+                    && differs(found, elsewhere, lateNanos)
+                    && coincides(found, lateNanos, nowNanos);
             Lateness proof = Lateness.find(group, kinds, quickNanos, lateNanos, proves, nowNanos);
             if (proof != null) {
                 end();
@@ -176,6 +180,22 @@ final class Comparison {
         }
         boolean mild = found.mostly(sample -> sample.servedWithin(3 * lateNanos));
         return lastedNanos >= (mild ? MILD_LASTING_NANOS : LASTING_NANOS);
+    }
+
+    /** Whether the suspects were still late when the others served in time. If not, all may have recovered together. */
+    private boolean coincides(Lateness found, long lateNanos, long nowNanos) {
+        List<Sample> elsewhere = History.since(others, found.sinceNanos());
+        trials.forEach(trial -> elsewhere.add(trial.sample()));
+        elsewhere.removeIf(
+                sample -> sample.state == Sample.State.UNSENT || !found.kinds().contains(sample.kind));
+        long wellNanos = Sample.mostlyInTimeForNanos(elsewhere, lateNanos, nowNanos);
+        long lateBefore = elsewhere.stream()
+                .filter(sample -> nowNanos - sample.sentNanos > wellNanos && sample.waitedNanos(nowNanos) > lateNanos)
+                .count();
+        // After a shared slowdown, the endpoints that had the traffic must first finish their old requests.
+        boolean shared = pauseNanos > 0 || lateBefore >= FIRST_TRIALS;
+        return wellNanos >= (shared ? ROUND_NANOS : CONTRAST_NANOS)
+                && found.continuedAfter(nowNanos - wellNanos, lateNanos);
     }
 
     private void offer(Trial.Terms round, int most, List<Trial> wanted) {

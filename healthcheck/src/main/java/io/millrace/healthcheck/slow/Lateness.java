@@ -208,6 +208,17 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
                 > after.size();
     }
 
+    /** Whether the requests sent after an instant were mostly late too. A limit may have let very few through. */
+    boolean continuedAfter(long afterNanos, long lateNanos) {
+        long stillLate = late.stream()
+                .filter(sample -> sample.sentNanos - afterNanos > 0)
+                .count();
+        long served = History.since(members, afterNanos).stream()
+                .filter(sample -> kinds.contains(sample.kind) && sample.servedWithin(lateNanos))
+                .count();
+        return stillLate >= Math.max(MIN_LATE / 2, 2 * served);
+    }
+
     /** The time from the first late request to the last. */
     long spanNanos() {
         return late.stream()

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.slow;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -66,6 +67,24 @@ public final class Sample {
 
     boolean servedWithin(long nanos) {
         return state == State.SERVED && tookNanos <= nanos;
+    }
+
+    /** How far back the samples that were served in time have their greatest lead over the late ones; 0 for no lead. */
+    static long mostlyInTimeForNanos(List<Sample> samples, long lateNanos, long nowNanos) {
+        List<Sample> newestFirst = samples.stream()
+                .sorted(Comparator.comparingLong(sample -> nowNanos - sample.sentNanos))
+                .toList();
+        long nanos = 0;
+        int greatest = 0;
+        int lead = 0;
+        for (Sample sample : newestFirst) {
+            lead += sample.servedWithin(lateNanos) ? 1 : sample.waitedNanos(nowNanos) > lateNanos ? -1 : 0;
+            if (lead > greatest) {
+                greatest = lead;
+                nanos = nowNanos - sample.sentNanos;
+            }
+        }
+        return nanos;
     }
 
     /** The median time to a good response; -1 unless at least half of the samples have had one. */

@@ -14,6 +14,7 @@ import io.millrace.proxy.backend.health.SlowSite.Cost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,10 @@ class SlowZoneSimulationTest {
         "constant,    0.1,   40,   1,  4,   30, 2,  20, 8",
         "constant,    0.1,   40,   2,  4,   40, 1,  20, 8",
         "constant,    0.1,   40,   2,  4,   40, 2,  0,  8",
+        "constant,    0.1,   40,   2,  4,   40, 5,  20, 8",
+        "constant,    0.1,   40,   2,  4,   40, 30, 20, 8",
+        "constant,    0.1,   80,   1,  4,   30, 5,  20, 8",
+        "constant,    0.1,   400,  1,  4,   30, 30, 20, 8",
         "constant,    0.1,   40,   2,  4,   40, 60, 20, 8",
         "constant,    0.1,   40,   1,  500, 30, 60, 0,  8",
         "constant,    0.1,   80,   2,  500, 10, 3,  20, 8",
@@ -199,6 +204,47 @@ class SlowZoneSimulationTest {
             site.run(SECONDS);
             assertThat(site.transitions(ENDPOINT_EJECTED).size()).isLessThanOrEqualTo(2);
         });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({
+        "constant, 1, 400, 2",
+        "constant, 2, 400, 2",
+        "constant, 2, 400, 6",
+        "exponential, 2, 400, 2",
+        "constant, 2, 4, 2"
+    })
+    void nothingMovesWhenAllZonesRecoverTogether(String shape, int endpoints, int workers, double patience) {
+        for (int seconds : IntStream.rangeClosed(4, 40).toArray()) {
+            simulate(endpoints, endpoints, workers, site -> {
+                site.clients(1, 15, cost(shape, 0.1));
+                site.clients(1, 3, cost(shape, 0.1)).patience = patience;
+                site.run(10);
+                site.backends.forEach(backend -> backend.factor = 40);
+                site.run(seconds);
+                site.backends.forEach(backend -> backend.factor = 1);
+                site.run(30);
+                assertNothingMoved(site);
+            });
+        }
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 2", "1, 0.3"})
+    void nothingMovesWhenTheEventsOfLongPollsResume(int endpoints, double eventAfter) {
+        for (int seconds : IntStream.rangeClosed(4, 40).toArray()) {
+            simulate(endpoints, endpoints, 10_000, site -> {
+                site.clients(1, 10, cost("exponential", eventAfter)).patience = 10;
+                site.run(10);
+                site.backends.forEach(backend -> backend.factor = 10_000);
+                site.run(seconds);
+                site.backends.forEach(backend -> backend.factor = 1);
+                site.run(60);
+                assertNothingMoved(site);
+            });
+        }
     }
 
     @Tag("overload")
