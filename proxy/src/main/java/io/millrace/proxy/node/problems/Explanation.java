@@ -1,12 +1,12 @@
 package io.millrace.proxy.node.problems;
 
+import io.millrace.proxy.config.ConnectionPolicy;
 import io.millrace.proxy.config.OverloadConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.traffic.listener.Listener;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** A cause in an operator's words, and the key or the action that would help. */
 @NullMarked
@@ -44,8 +44,13 @@ record Explanation(String cause, String advice) {
     }
 
     static Explanation ofRoute(Cause cause) {
+        if (cause.word().equals("auth_overloaded")) {
+            return of(
+                    "authentication is overloaded (auth_overloaded)",
+                    "add capacity to the service of auth or to this node, or set rate-limit");
+        }
         String keys = switch (cause.word()) {
-            case "auth_denied", "auth_failed", "auth_overloaded" -> "auth and its service, keys or users";
+            case "auth_denied", "auth_failed" -> "auth and its service, keys or users";
             case "access_denied", "denied" -> "access";
             case "file_not_found", "file_forbidden", "file_error", "files_overloaded", "body_unreadable" ->
                 "static and its files";
@@ -64,14 +69,17 @@ record Explanation(String cause, String advice) {
         return of(what + " (" + cause.word() + ")", "check " + keys);
     }
 
-    static Explanation ofPool(Cause cause, @Nullable OverloadConfig overload, boolean layer4, boolean idleBackup) {
+    static Explanation ofPool(Cause cause, ConnectionPolicy policy, boolean layer4, boolean idleBackup) {
+        OverloadConfig overload = policy.overload();
         String relief = "add capacity";
         if (!layer4 && overload == null) {
             relief = "set overload: on";
         } else if (!layer4 && overload != null && idleBackup && !overload.spill()) {
             relief = "set overload.spill to use the idle backup";
         }
-        String queue = relief + ", or raise limits.per-endpoint";
+        boolean hasLimits = policy.limits() != null;
+        String queue = hasLimits ? relief + ", or raise limits.per-endpoint" : relief;
+        String queueTimeout = hasLimits ? "limits.queue-timeout" : "timeouts.response-head";
         return switch (cause.word()) {
             case "slow_response" ->
                 of(
@@ -81,9 +89,10 @@ record Explanation(String cause, String advice) {
                 of("they give up while no endpoint accepts", "check the endpoints, or lower timeouts.connect");
             case "overloaded" -> of("the pool is overloaded and sheds requests", relief);
             case "queued" ->
-                of("the pool is overloaded, and they give up in its queue", relief + ", or lower limits.queue-timeout");
-            case "queue_full" -> of("the pool is overloaded, and limits.queue is full", queue);
-            case "queue_timeout" -> of("the pool is overloaded, and they reach limits.queue-timeout", queue);
+                of("the pool is overloaded, and they give up in its queue", relief + ", or lower " + queueTimeout);
+            case "queue_full" ->
+                of("the pool is overloaded, and " + (hasLimits ? "limits.queue" : "its queue") + " is full", queue);
+            case "queue_timeout" -> of("the pool is overloaded, and they reach " + queueTimeout, queue);
             case "head_too_late" -> timeout("timeouts.response-head", relief);
             case "request_timeout" -> timeout("timeouts.request", relief);
             case "stalled" -> timeout("timeouts.stream-idle", relief);

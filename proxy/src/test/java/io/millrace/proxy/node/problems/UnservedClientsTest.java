@@ -107,6 +107,20 @@ class UnservedClientsTest {
         assertThat(run(6, second -> count(rate, Cause.SERVED, "rest", 3))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ABANDONED, queued, lower limits.queue-timeout",
+        "SHED, queue_timeout, limits.queue-timeout",
+        "SHED, queue_full, limits.queue is full"
+    })
+    void limitsAreNamedOnlyIfThePoolHasThem(Outcome outcome, String word, String key) throws Exception {
+        Cause cause = new Cause(outcome, word);
+        overload("on");
+        assertThat(run(6, 1, cause)).singleElement().asString().doesNotContain("limits.");
+        overload("on\n    limits: { per-endpoint: 4 }");
+        assertThat(run(70, 1, cause)).singleElement().asString().contains(key);
+    }
+
     @Test
     void oneSlowEndpointOfThreeIsNamedWithoutABreakAtOneRequestASecond() {
         IntConsumer traffic =
@@ -132,8 +146,8 @@ class UnservedClientsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SHED, queue_timeout, pool shop, limits.queue-timeout",
-        "SHED, queue_full, pool shop, limits.queue is full",
+        "SHED, queue_timeout, pool shop, timeouts.response-head",
+        "SHED, queue_full, pool shop, its queue is full",
         "SHED, listener_full, listener web, max-connections",
         "SHED, too_many_handshakes, listener web, tls.max-handshakes",
         "SHED, node_full, this node, limits.connections",
@@ -142,6 +156,7 @@ class UnservedClientsTest {
         "FAILED, head_too_late, pool shop, timeouts.response-head",
         "FAILED, unavailable, pool shop, role: backup",
         "FAILED, auth_failed, 'listener web, route rest', check auth",
+        "SHED, auth_overloaded, 'listener web, route rest', add capacity to the service of auth",
         "COVERED, stale, pool shop, cache.stale-if-error"
     })
     void oneCauseGivesOneProblemWithItsKey(Outcome outcome, String word, String place, String key) {
