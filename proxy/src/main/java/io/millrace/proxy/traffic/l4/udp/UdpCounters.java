@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.l4.udp;
 
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import java.util.EnumMap;
 import java.util.Map;
@@ -42,6 +44,16 @@ public record UdpCounters(
         drops.get(reason).increment();
         if (reason.causeOrNull() != null) {
             outcomes.add(reason.causeOrNull());
+        }
+    }
+
+    /** The drop reason is the same for a lack of file descriptors and of memory, but the cause that a problem names is not. */
+    void refuseFlow(Drop reason, boolean memoryExhausted) {
+        if (reason == Drop.NODE_FULL && memoryExhausted) {
+            drops.get(reason).increment();
+            outcomes.add(new Cause(Outcome.SHED, "out_of_memory"));
+        } else {
+            drop(reason);
         }
     }
 }

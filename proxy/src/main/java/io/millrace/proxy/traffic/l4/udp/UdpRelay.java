@@ -174,7 +174,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             // An uneven spread is better than a lost datagram.
             flow = reason == null ? flow : lastPicked.get(key);
             if (flow == null) {
-                counters.drop(reason);
+                counters.refuseFlow(reason, worker.memory().exhausted());
                 return null;
             }
         }
@@ -212,7 +212,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         }
         Drop reason = current.admits(from) ? tryMakeRoom(key, current.limits()) : Drop.DENIED;
         if (reason != null) {
-            counters.drop(reason);
+            counters.refuseFlow(reason, worker.memory().exhausted());
             return null;
         }
         UdpFlow flow = connectOrNull(key, port, from, to, payload, current, null);
