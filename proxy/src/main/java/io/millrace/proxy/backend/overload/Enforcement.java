@@ -23,7 +23,7 @@ final class Enforcement {
         LIMITING
     }
 
-    private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MIN_MEASURING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** By how many the long-running responses must outnumber the others to disprove a backlog. */
@@ -90,8 +90,9 @@ final class Enforcement {
             return true;
         }
         reachedNanos = nowNanos;
-        search.onReached();
-        return urgent && phase == Phase.LIMITING && inUse < 2 * search.permits();
+        boolean beyond = urgent && phase == Phase.LIMITING && inUse < 2 * search.permits();
+        search.onReached(urgent && !beyond);
+        return beyond;
     }
 
     /** Returns false if the response shows that the limit is not needed. */
@@ -174,7 +175,7 @@ final class Enforcement {
     }
 
     boolean idle(long nowNanos) {
-        return nowNanos - reachedNanos > Math.max(MIN_IDLE_NANOS, 10 * search.usualNanos());
+        return nowNanos - reachedNanos > Math.max(MIN_IDLE_NANOS, 30 * search.usualNanos());
     }
 
     private boolean saturated(long nowNanos) {

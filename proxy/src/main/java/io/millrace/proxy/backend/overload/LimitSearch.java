@@ -45,6 +45,7 @@ final class LimitSearch {
     private final MeanLatency mean = new MeanLatency();
     private long roundStartNanos;
     private boolean reached;
+    private boolean urgentWaited;
     private int roundsToProbe = ROUNDS_PER_PROBE / 3;
     private Probe probe = Probe.NONE;
 
@@ -115,7 +116,8 @@ final class LimitSearch {
     }
 
     /** A request had to wait. A limit that nothing reaches does not grow. */
-    void onReached() {
+    void onReached(boolean urgent) {
+        urgentWaited |= urgent;
         reached = true;
     }
 
@@ -149,6 +151,7 @@ final class LimitSearch {
     void beginRound(long nowNanos) {
         round.clear();
         roundStartNanos = nowNanos;
+        urgentWaited = false;
         reached = false;
     }
 
@@ -189,6 +192,7 @@ final class LimitSearch {
         }
         // A base that was raised has to prove itself again now and then.
         baseNanos = Math.max(lowestBaseNanos, baseNanos - baseNanos / 64);
+        mean.decayLowest();
         ceiling = Math.min(REGROWTH * ceiling, MAX_LIMIT);
         // The quickest of a few responses is slower than the base by chance alone.
         long delayNanos = Math.max(0, quickNanos - baseNanos - (meanNanos - quickNanos) / (round.size() - 1));
@@ -201,6 +205,8 @@ final class LimitSearch {
         }
         double targetNanos = targetDelayNanos(serviceNanos, limit);
         starting &= delayNanos < targetNanos / 2;
+        // A node whose urgent requests wait accepts a longer queue, and so takes capacity from the other nodes.
+        targetNanos *= urgentWaited && ceiling > 4 * limit ? 3 : 1;
         double factor = starting ? 2 : Math.pow((serviceNanos + targetNanos) / (serviceNanos + delayNanos), 0.7);
         if (factor < 1 && (limit * factor < FALLEN * peak || limit * factor < 1) && roundsToProbe < ROUNDS_PER_PROBE) {
             probe = Probe.AFTER_FALL;

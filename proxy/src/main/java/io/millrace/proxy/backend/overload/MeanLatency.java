@@ -16,6 +16,7 @@ final class MeanLatency {
     private long samples;
     private long meanNanos;
     private long lowestNanos;
+    private long unraisedNanos = Long.MAX_VALUE;
 
     void add(long latencyNanos, int limit) {
         meanNanos += (latencyNanos - meanNanos) / Math.min(++samples, 2 * MIN_SAMPLES + limit / 2);
@@ -24,7 +25,15 @@ final class MeanLatency {
 
     /** The requests have become slower by nature. */
     void raiseLowest(long nanos) {
+        unraisedNanos = Math.min(unraisedNanos, lowestNanos);
         lowestNanos = Math.max(lowestNanos, nanos);
+    }
+
+    /** Takes back a little of each raise, which may have been chance. */
+    void decayLowest() {
+        if (lowestNanos > unraisedNanos) {
+            lowestNanos -= lowestNanos / 64;
+        }
     }
 
     long lowestNanos() {
