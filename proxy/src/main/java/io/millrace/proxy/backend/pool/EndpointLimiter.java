@@ -375,7 +375,8 @@ public final class EndpointLimiter {
         line.review(usualNanos, limit.provisional(nowNanos), nowNanos);
         return line.standing()
                 && !limit.unproven(nowNanos)
-                && slot.waitedNanos(nowNanos) >= SHORT_WAIT_NANOS + usualNanos / 3;
+                && slot.waitedNanos(nowNanos)
+                        >= SHORT_WAIT_NANOS + (slot.priority == Priority.HIGH ? usualNanos : usualNanos / 3);
     }
 
     private void countShed(EndpointSlot slot) {
