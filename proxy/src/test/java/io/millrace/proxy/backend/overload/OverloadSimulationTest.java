@@ -276,6 +276,8 @@ final class OverloadSimulationTest {
         offer(capacity / 2, 3 * scale);
         high.rate(0.4 * capacity);
         normal.rate((load - 0.4) * capacity);
-        site.run(8 * scale);
+        // Each of three nodes sees a third of the responses, so at ten times the capacity a longer backlog builds
+        // first.
+        site.run((nodes == 3 && load == 10 ? 16 : 8) * scale);
     }
 }
