@@ -1,10 +1,10 @@
 package io.millrace.proxy.traffic.l4;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
-import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.ClientOutcome;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ConnectionOutcome {
     private final OutcomeCounts listener;
-    private final Tally route;
+    private final PoolRoute route;
     private long waitingSinceNanos;
     private boolean clientSent;
     private boolean waiting = true;
     private boolean counted;
 
-    ConnectionOutcome(OutcomeCounts listener, Tally route, long nowNanos) {
+    ConnectionOutcome(OutcomeCounts listener, PoolRoute route, long nowNanos) {
         this.listener = listener;
         this.route = route;
         this.waitingSinceNanos = nowNanos;
@@ -37,8 +37,8 @@ final class ConnectionOutcome {
 
     void firstByte(Endpoint from, long nowNanos) {
         waiting = false;
-        route.replyPattern().replied(clientSent);
-        route.usualTime().responded(from.tally().usualTime(), waitingSinceNanos, nowNanos);
+        route.tally().replyPattern().replied(clientSent);
+        route.tally().usualTime().responded(from.tally().usualTime(), waitingSinceNanos, nowNanos);
     }
 
     /**
@@ -53,9 +53,9 @@ final class ConnectionOutcome {
         waiting = false;
         // An endpoint that replies to later connections is not what holds this one up.
         boolean overtaken = endpoint != null && endpoint.tally().usualTime().overtook(waitingSinceNanos, nowNanos);
-        if (!route.replyPattern().expectsReply(clientSent) || overtaken) {
-            route.replyPattern().endedWithoutReply(clientSent);
-        } else if (route.usualTime().left(null, waitingSinceNanos, false, nowNanos)) {
+        if (!route.tally().replyPattern().expectsReply(clientSent) || overtaken) {
+            route.tally().replyPattern().endedWithoutReply(clientSent);
+        } else if (route.tally().usualTime().left(null, waitingSinceNanos, false, nowNanos)) {
             count(endpoint == null ? Cause.QUEUED : Cause.SLOW_RESPONSE, pool, endpoint);
         }
     }
@@ -63,7 +63,7 @@ final class ConnectionOutcome {
     void count(Cause cause, @Nullable Pool pool, @Nullable Endpoint endpoint) {
         if (!counted) {
             counted = true;
-            ClientOutcome.count(cause, listener, route, pool, endpoint);
+            ClientOutcome.count(cause, listener, route.tally(), pool, endpoint);
         }
     }
 }

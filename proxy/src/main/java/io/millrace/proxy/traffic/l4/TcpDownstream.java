@@ -137,7 +137,7 @@ public final class TcpDownstream extends ProtocolConnection
         this.failures = failures;
         this.acceptedNanos = worker.nowNanos();
         this.budgetStartNanos = acceptedNanos;
-        this.outcome = new ConnectionOutcome(outcomes, settings.route().tally(), acceptedNanos);
+        this.outcome = new ConnectionOutcome(outcomes, settings.route(), acceptedNanos);
     }
 
     @Override
