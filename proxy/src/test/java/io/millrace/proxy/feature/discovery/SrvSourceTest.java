@@ -72,6 +72,8 @@ class SrvSourceTest {
                                     .putShort((short) response.length)
                                     .put(response)
                                     .array());
+                    // Closes the connection just as it is used again.
+                    in.read();
                 }
             }
         });
