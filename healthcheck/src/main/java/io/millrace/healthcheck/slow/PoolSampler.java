@@ -13,7 +13,7 @@ public final class PoolSampler {
         NONE,
         /** The limit holds requests back. */
         LIMITED,
-        /** The endpoint works off a queue, and may respond to nobody in time. */
+        /** The endpoint works off a queue, and may send no response in time. */
         BACKLOGGED
     }
 

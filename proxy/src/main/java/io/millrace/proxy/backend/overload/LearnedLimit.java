@@ -64,7 +64,7 @@ public final class LearnedLimit {
 
     /**
      * Whether the endpoint is still working off requests that it got before the limit took hold. Until then it is slow
-     * because of load, and may answer nobody in time. This ends by itself, even if the endpoint never responds again.
+     * because of load, and may not respond in time. This ends by itself, even if the endpoint never responds again.
      */
     public boolean backlogged(long nowNanos) {
         return phase(nowNanos) == Phase.BACKLOG;

@@ -54,7 +54,7 @@ public final class LoadReporter {
         slot = null;
     }
 
-    /** The endpoint has had the whole request since {@code sentNanos}, and nobody waits for its response any more. */
+    /** The endpoint has had the whole request since {@code sentNanos}, and its client no longer waits. */
     public void onUnanswered(long sentNanos, long nowNanos) {
         if (limit != null && !unanswered) {
             unanswered = true;

@@ -54,7 +54,7 @@ final class WaitQueue {
         lineOf(slot).remove(slot);
     }
 
-    /** Forgets the endpoints that nobody waits for, and returns the others. */
+    /** Forgets the endpoints without waiters, and returns the others. */
     List<InetSocketAddress> retainAwaited() {
         pinned.values().removeIf(lines -> first(lines) == null);
         return List.copyOf(pinned.keySet());
