@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The running part of a {@link Feature}. The node calls these methods in the order in which they stand here; with each reload
  * again, unless a method says that it is called once.
  *
- * <p>A part may also implement {@link TraceSource}, {@link OverrideReview}, {@link UpgradePart} or {@link Handover.Steps}.
+ * <p>A part may also implement {@link TraceSource}, {@link OverrideReview}, {@link RollbackPart},
+ * {@link UpgradePart} or {@link Handover.Steps}.
  */
 @NullMarked
 public interface FeaturePart extends NodePart<Void> {

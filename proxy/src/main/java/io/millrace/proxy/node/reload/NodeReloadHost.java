@@ -6,6 +6,7 @@ import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.pool.PoolMemory;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeTls;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** A running node, as {@link Reloads} uses it. Its timers on the health loop end with the node. */
 @NullMarked
 final class NodeReloadHost implements ReloadHost {
-    /** How long a checkpoint keeps health, sessions and certificates. Longer than any guard window. */
+    /** How long a checkpoint keeps health, sessions, certificates and the state of features. Longer than any guard window. */
     private static final long KEPT_MINUTES = 15;
 
     private final Node node;
@@ -81,24 +82,35 @@ final class NodeReloadHost implements ReloadHost {
         var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    private record Saved(NodeTls.Material tls, Map<String, PoolMemory> health, EndingSessions sessions) {}
+    private record Saved(
+            NodeTls.Material tls,
+            Map<String, PoolMemory> health,
+            EndingSessions sessions,
+            List<RollbackPart.Saved> parts) {}
 
     private final class NodeCheckpoint implements Checkpoint {
-        private volatile @Nullable Saved saved =
-                new Saved(node.tls().material(), node.health().monitor().memories(), EndingSessions.emptyCopy(node));
+        private @Nullable Saved saved = new Saved(
+                node.tls().material(),
+                node.health().monitor().memories(),
+                EndingSessions.emptyCopy(node),
+                node.context().parts(RollbackPart.class).stream()
+                        .map(RollbackPart::checkpoint)
+                        .toList());
         private final Runnable forgetFailures = history.mark();
-        private final Future<?> expiry = healthLoop.schedule(this::forget, KEPT_MINUTES, TimeUnit.MINUTES);
+        private final Future<?> expiry =
+                healthLoop.schedule(() -> thread.execute(this::forget), KEPT_MINUTES, TimeUnit.MINUTES);
 
         @Override
-        public void save(Config next) {
+        public synchronized void save(Config next) {
             Saved kept = saved;
             if (kept != null) {
                 kept.sessions().save(next);
+                kept.parts().forEach(part -> part.beforeReload(next));
             }
         }
 
         @Override
-        public void restore(Config config, Reloads.Swap swap) throws Exception {
+        public synchronized void restore(Config config, Reloads.Swap swap) throws Exception {
             Saved kept = saved;
             if (kept == null) {
                 swap.to(config);
@@ -107,9 +119,15 @@ final class NodeReloadHost implements ReloadHost {
             }
             node.tls().fallback(kept.tls());
             node.health().monitor().returnTo(kept.health());
+            kept.parts().forEach(RollbackPart.Saved::beforeRollback);
+            boolean applied = false;
             try {
                 swap.to(config);
+                applied = true;
             } finally {
+                for (RollbackPart.Saved part : kept.parts()) {
+                    part.afterRollback(applied);
+                }
                 node.tls().fallback(null);
                 node.health().monitor().inherit(Map.of());
             }
@@ -127,7 +145,10 @@ final class NodeReloadHost implements ReloadHost {
             forget();
         }
 
-        private void forget() {
+        private synchronized void forget() {
+            if (saved != null) {
+                saved.parts().forEach(RollbackPart.Saved::discard);
+            }
             saved = null;
         }
     }

@@ -1,0 +1,33 @@
+package io.millrace.proxy.control;
+
+import io.millrace.proxy.config.Config;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@link FeaturePart} with state that a reload may discard, and that a rollback or a guard's revert restores.
+ *
+ * <p>Threading: any thread but a worker, one call at a time. The node's own lock is not held.
+ */
+@NullMarked
+public interface RollbackPart {
+    /** Called before a reload of a changed file, while the configuration to return to is still active. */
+    Saved checkpoint();
+
+    /** What the part keeps for one rollback. No method may fail. */
+    interface Saved {
+        /** Called before each reload that the rollback would undo; a guard window may have several. It may be refused. */
+        default void beforeReload(Config next) {}
+
+        /** The next {@link FeaturePart#prepare} is that of the rollback. */
+        default void beforeRollback() {}
+
+        /** Follows each attempt. A rollback that was not {@code applied} may be tried again. */
+        default void afterRollback(boolean applied) {}
+
+        /**
+         * Called once and last: after the rollback, a refused reload, the next change, or 15 minutes. The next change
+         * takes its checkpoint and is applied first. Not called when the node stops.
+         */
+        default void discard() {}
+    }
+}
