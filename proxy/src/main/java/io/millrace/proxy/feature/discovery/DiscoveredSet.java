@@ -7,8 +7,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -42,6 +44,9 @@ final class DiscoveredSet {
     private long confirmedNanos;
     private @Nullable List<Instance> reported;
     private long reportedNanos;
+
+    /** The addresses of {@link #endpoints} that were last reported as shutting down, even if that report was held. */
+    private final Set<InetSocketAddress> shuttingDown = new HashSet<>();
 
     /** Whether {@link #endpoints} follow from {@link #reported}. */
     private boolean current;
@@ -94,6 +99,9 @@ final class DiscoveredSet {
             LOG.info("discovery of pool {}: {} works again", pool, source());
         }
         boolean same = instances.equals(reported);
+        if (!same) {
+            noteShutdowns(instances);
+        }
         returnedNanos = missed && settings.source().mayReplay() ? nowNanos : returnedNanos;
         changedNanos = missed || !same ? nowNanos : changedNanos;
         missed = false;
@@ -104,6 +112,18 @@ final class DiscoveredSet {
         failure = null;
         heard.countDown();
         return !current || recovered;
+    }
+
+    private void noteShutdowns(List<Instance> instances) {
+        instances.stream()
+                .filter(each -> each.state().shuttingDown())
+                .forEach(each -> shuttingDown.add(each.address()));
+        if (!shuttingDown.isEmpty()) {
+            instances.stream()
+                    .filter(each -> !each.state().shuttingDown())
+                    .forEach(each -> shuttingDown.remove(each.address()));
+            shuttingDown.retainAll(EndpointSets.addresses(endpoints));
+        }
     }
 
     synchronized void onFailure(String why) {
@@ -150,18 +170,32 @@ final class DiscoveredSet {
         }
         String tooLarge = tooLarge(next, room);
         String doubt = doubt(next, nowNanos);
-        held = tooLarge == null && doubt != null && !EndpointSets.isEmpty(endpoints) && stillServe.test(endpoints);
+        List<Instance> kept = tooLarge == null && doubt == null ? endpoints : withoutTerminated(next);
+        held = tooLarge == null && doubt != null && !EndpointSets.isEmpty(kept) && stillServe.test(kept);
         String why = held ? doubt : tooLarge;
         if (why != null && !why.equals(refusal)) {
-            LOG.warn("discovery of pool {}: {}; it keeps its {} endpoints", pool, why, endpoints.size());
+            LOG.warn("discovery of pool {}: {}; it keeps its {} endpoints", pool, why, kept.size());
         }
         refusal = why;
         if (why != null) {
-            return 0;
+            return replaceWith(kept);
         }
         current = true;
         fromSource = true;
         confirmedNanos = reportedNanos;
+        return replaceWith(next);
+    }
+
+    /** An endpoint that has shut down and left is never kept: any other server may get its address. */
+    private List<Instance> withoutTerminated(List<Instance> next) {
+        Set<InetSocketAddress> present = EndpointSets.addresses(next);
+        return endpoints.stream()
+                .filter(each -> present.contains(each.address())
+                        || !(each.state().shuttingDown() || shuttingDown.contains(each.address())))
+                .toList();
+    }
+
+    private int replaceWith(List<Instance> next) {
         if (next.equals(endpoints)) {
             return 0;
         }

@@ -26,6 +26,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class DiscoverySpec {
     /** Each has a thread, and a connection to its registry. */
     private static final int MAX_POOLS = 500;
+
+    /** The default of Consul's limit for one client address. */
+    private static final int CONSUL_CONNECTIONS = 200;
 
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final String LABEL = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
@@ -178,6 +182,7 @@ final class DiscoverySpec {
             reading.refuse(
                     all.get(MAX_POOLS).spot(), "too many pools with discovery (expected: at most " + MAX_POOLS + ")");
         }
+        checkConsulConnections(all, reading);
         for (Located<Values> discovery : all) {
             Values keys = discovery.value();
             long sources = SOURCES.stream().filter(keys::says).count();
@@ -192,6 +197,29 @@ final class DiscoverySpec {
             checkServer(keys.of(KUBERNETES), API_SERVER, reading);
             if (keys.of(KUBERNETES) != null && !keys.of(KUBERNETES).says(API_SERVER) && serverOfPod() == null) {
                 reading.warn(keys.located(KUBERNETES).spot(), SourceConfig.OfKubernetes.NO_SERVER);
+            }
+        }
+    }
+
+    /** Both processes of an upgrade watch every pool, so half of the limit is safe. */
+    private static void checkConsulConnections(List<Located<Values>> all, Reading reading) {
+        Map<String, List<Located<Values>>> byServer = new LinkedHashMap<>();
+        for (Located<Values> discovery : all) {
+            Values consul = discovery.value().of(CONSUL);
+            URI server = consul == null ? null : consul.of(CONSUL_SERVER);
+            if (server != null) {
+                byServer.computeIfAbsent(server.getRawAuthority(), unused -> new ArrayList<>())
+                        .add(discovery);
+            }
+        }
+        for (List<Located<Values>> pools : byServer.values()) {
+            if (pools.size() > CONSUL_CONNECTIONS / 2) {
+                reading.warn(
+                        pools.get(CONSUL_CONNECTIONS / 2).spot(),
+                        pools.size() + " pools each hold a connection to one Consul agent, and two in an upgrade;"
+                                + " by default it accepts " + CONSUL_CONNECTIONS
+                                + " (expected: the agent's limits.http_max_conns_per_client above " + 2 * pools.size()
+                                + ")");
             }
         }
     }

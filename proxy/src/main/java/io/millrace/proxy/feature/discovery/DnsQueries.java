@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -32,14 +33,30 @@ final class DnsQueries {
     /** A server cuts a TCP response at 64 KiB, and Consul does so without a flag. */
     private static final int MAYBE_CUT_BYTES = 48 * 1024;
 
-    /** @param complete whether it surely has all records */
-    record DnsResponse(Message message, boolean complete) {}
+    /** Every server can send this much over UDP (RFC 1035, section 4.2.1). */
+    private static final int PLAIN_UDP_BYTES = 512;
+
+    /** Whether a response has all SRV records. */
+    enum Extent {
+        COMPLETE,
+        /** Nothing shows whether the server has cut this UDP response. */
+        UNKNOWN,
+        /** It is flagged as cut, or close to the limit of TCP. */
+        CUT
+    }
+
+    record DnsResponse(Message message, Extent extent) {}
+
+    /** The most that a server has put into one UDP response with SRV records. */
+    private record UdpPeak(InetSocketAddress server, int answers, int bytes) {}
 
     private final List<InetSocketAddress> configured;
     private final Duration timeout;
 
     /** The server that answered last is asked first. */
     private int preferred;
+
+    private @Nullable UdpPeak peak;
 
     /** @param servers empty for those of the system */
     DnsQueries(List<InetSocketAddress> servers, Duration timeout) {
@@ -63,9 +80,7 @@ final class DnsQueries {
                         preferred = index;
                         return new DnsResponse(
                                 response,
-                                tcp
-                                        && !response.getHeader().getFlag(Flags.TC)
-                                        && response.numBytes() < MAYBE_CUT_BYTES);
+                                type == Type.SRV ? extentOf(response, tcp, servers.get(index)) : Extent.COMPLETE);
                     }
                     problem = server
                             + (response.getRcode() == Rcode.NOERROR
@@ -77,6 +92,23 @@ final class DnsQueries {
             }
         }
         throw new IOException(problem);
+    }
+
+    /** Servers cut UDP responses at a number of records or bytes. One that stays below both was not cut. */
+    private Extent extentOf(Message response, boolean tcp, InetSocketAddress server) {
+        int bytes = response.numBytes();
+        if (response.getHeader().getFlag(Flags.TC) || bytes >= MAYBE_CUT_BYTES) {
+            return Extent.CUT;
+        }
+        int answers = response.getSection(Section.ANSWER).size();
+        if (tcp || answers == 0) {
+            return Extent.COMPLETE;
+        }
+        UdpPeak before = peak != null && peak.server().equals(server) ? peak : new UdpPeak(server, 0, PLAIN_UDP_BYTES);
+        peak = new UdpPeak(server, Math.max(answers, before.answers()), Math.max(bytes, before.bytes()));
+        return answers < before.answers() && bytes + bytes / answers <= before.bytes()
+                ? Extent.COMPLETE
+                : Extent.UNKNOWN;
     }
 
     private Message sendOverUdp(Message query, InetSocketAddress server) throws IOException {

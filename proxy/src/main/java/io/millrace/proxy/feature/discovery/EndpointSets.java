@@ -54,7 +54,8 @@ final class EndpointSets {
         Set<InetSocketAddress> known = addresses(before);
         Map<InetSocketAddress, Instance> byAddress = new LinkedHashMap<>();
         for (Instance each : reported) {
-            if (each.state() != Instance.State.FAILING || known.contains(each.address())) {
+            if (each.state() != Instance.State.STOPPED
+                    && (each.state() != Instance.State.FAILING || known.contains(each.address()))) {
                 byAddress.merge(
                         each.address(),
                         each,

@@ -47,7 +47,7 @@ record EndpointSlice(
             InetSocketAddress address =
                     Instance.address(endpoint.path("addresses").path(0).asText(), port);
             Instance.State state = state(endpoint.path("conditions"));
-            if (address != null && state != null) {
+            if (address != null) {
                 instances.add(Instance.of(address, 1, endpoint.path("zone").asText(""), state));
             }
         }
@@ -69,10 +69,10 @@ record EndpointSlice(
                 .orElse(0);
     }
 
-    /** Null for a pod that has stopped for good. Without conditions, an endpoint is ready. */
-    private static Instance.@Nullable State state(JsonNode conditions) {
+    /** Without conditions, an endpoint is ready. */
+    private static Instance.State state(JsonNode conditions) {
         if (conditions.path("terminating").asBoolean(false)) {
-            return conditions.path("serving").asBoolean(true) ? Instance.State.TERMINATING : null;
+            return conditions.path("serving").asBoolean(true) ? Instance.State.TERMINATING : Instance.State.STOPPED;
         }
         return conditions.path("ready").asBoolean(true) ? Instance.State.READY : Instance.State.FAILING;
     }
@@ -80,7 +80,7 @@ record EndpointSlice(
     /** The endpoints of a Service. With dual stack, each pod is in a slice of each family. */
     static List<Instance> merge(Collection<EndpointSlice> slices, NamePolicy.Families families) throws IOException {
         Set<String> types = slices.stream()
-                .filter(slice -> !slice.instances.isEmpty())
+                .filter(slice -> slice.instances.stream().anyMatch(each -> each.state() != Instance.State.STOPPED))
                 .map(EndpointSlice::addressType)
                 .collect(Collectors.toSet());
         for (EndpointSlice slice : slices) {

@@ -35,7 +35,9 @@ record Instance(InetSocketAddress address, @Nullable String hostName, int weight
         /** It is shutting down, and still serves its clients. */
         TERMINATING(AdminState.DRAINING),
         /** It fails the registry's own checks. */
-        FAILING(AdminState.READY);
+        FAILING(AdminState.READY),
+        /** It is shutting down, and no longer serves. Only a report has this state, never a pool's set. */
+        STOPPED(AdminState.MAINTENANCE);
 
         private final AdminState admin;
 
@@ -45,6 +47,10 @@ record Instance(InetSocketAddress address, @Nullable String hostName, int weight
 
         AdminState admin() {
             return admin;
+        }
+
+        boolean shuttingDown() {
+            return this == TERMINATING || this == STOPPED;
         }
 
         /** Whether a set that has only such endpoints counts as empty. */

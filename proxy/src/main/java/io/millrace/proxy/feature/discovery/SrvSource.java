@@ -31,6 +31,9 @@ final class SrvSource implements EndpointSource {
     /** How many possibly cut responses in a row must lack a record before it counts as removed. */
     static final int CUT_RESPONSES_TO_REMOVE = 30;
 
+    /** While a record is in doubt, so that those responses take 20 s. */
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(20) / CUT_RESPONSES_TO_REMOVE;
+
     private record SrvTarget(Name name, int port) {}
 
     /** @param missed the responses since the last one that had it */
@@ -62,7 +65,7 @@ final class SrvSource implements EndpointSource {
         DnsQueries.DnsResponse response = dns.ask(Name.fromString(config.name(), Name.root), Type.SRV);
         List<Record> answers = response.message().getSection(Section.ANSWER);
         Map<SrvTarget, Seen> next = new HashMap<>();
-        if (!response.complete() && !answers.isEmpty()) {
+        if (response.extent() != DnsQueries.Extent.COMPLETE && !answers.isEmpty()) {
             records.forEach((target, seen) -> next.put(target, new Seen(seen.record(), seen.missed() + 1)));
             next.values().removeIf(seen -> seen.missed() >= CUT_RESPONSES_TO_REMOVE);
         }
@@ -83,7 +86,10 @@ final class SrvSource implements EndpointSource {
         hosts = resolve(next, response.message().getSection(Section.ADDITIONAL));
         records = next;
         // A tenth early, so that a TTL of one second shows a change within a second.
-        dueNanos = beganNanos + Math.min(confirmEvery.toNanos(), lifetimeNanos(answers)) / 10 * 9;
+        long waitNanos = Math.min(confirmEvery.toNanos(), lifetimeNanos(answers)) / 10 * 9;
+        boolean inDoubt = response.extent() == DnsQueries.Extent.UNKNOWN
+                && next.values().stream().anyMatch(seen -> seen.missed() > 0);
+        dueNanos = beganNanos + (inDoubt ? Math.min(waitNanos, RECHECK_NANOS) : waitNanos);
         return instances();
     }
 

@@ -103,6 +103,34 @@ class DiscoveredSetTest {
     }
 
     @Test
+    void aPodThatHasTerminatedIsNotHeldEvenIfItsAddressResponds() {
+        report(0, at(1), at(2));
+        assertThat(report(1, at(1, Instance.State.TERMINATING), at(2, Instance.State.TERMINATING)))
+                .isZero();
+
+        assertThat(report(2, at(2, Instance.State.TERMINATING))).isOne();
+        assertThat(set.endpoints()).containsExactly(at(2));
+        report(3);
+        assertThat(set.endpoints()).isEmpty();
+        assertThat(set.status(3 * SECOND).state()).isEqualTo("ok");
+
+        report(4, at(2));
+        assertThat(report(5)).as("a new pod at that address is held again").isZero();
+    }
+
+    @Test
+    void aPodThatStopsAtOnceIsNotHeldEither() {
+        report(0, at(1));
+        set.onReport(List.of(at(1, Instance.State.STOPPED)), SECOND);
+        report(1);
+        assertThat(set.endpoints()).isEmpty();
+
+        report(2, at(1));
+        report(3, at(1, Instance.State.STOPPED));
+        assertThat(set.endpoints()).isEmpty();
+    }
+
+    @Test
     void anOperatorMayDrainAll() {
         report(0, at(1));
         assertThat(report(1, at(1, Instance.State.DRAINING))).isOne();

@@ -8,6 +8,8 @@ import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.PoolConfig;
 import java.net.URI;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,5 +95,22 @@ discovery: { consul: a }, zones: [ { name: b, role: backup, state: draining }, {
                 .map(zone -> zone.name() + " " + zone.tier() + " "
                         + zone.endpoints().stream().map(EndpointConfig::state).toList())
                 .containsExactly("b 1 [DRAINING]", "c 2 [READY]", "fixed 3 [READY]", "a 0 [READY]");
+    }
+
+    @Test
+    void warnsOfMorePoolsThanOneConsulAgentAccepts() {
+        String hundred = IntStream.range(0, 100)
+                .mapToObj(i -> " }, { name: p" + i + ", discovery: { consul: a }")
+                .collect(Collectors.joining());
+
+        assertThat(((ConfigReader.Valid) read("discovery: { consul: a }" + hundred))
+                        .warnings()
+                        .toString())
+                .containsOnlyOnce("http_max_conns_per_client above 202");
+        assertThat(((ConfigReader.Valid)
+                                read("discovery: { consul: { service: a, server: 'http://c.test' } }" + hundred))
+                        .warnings()
+                        .toString())
+                .doesNotContain("Consul");
     }
 }

@@ -73,6 +73,7 @@ class KubernetesSourceTest {
                 .containsExactly(
                         "default 10.0.0.2:80 1 FAILING",
                         "default 10.0.0.3:80 1 TERMINATING",
+                        "default 10.0.0.4:80 1 STOPPED",
                         "default 10.0.0.5:8080 1 READY",
                         "eux1 10.0.0.1:80 1 READY");
         assertThat(api.targets)

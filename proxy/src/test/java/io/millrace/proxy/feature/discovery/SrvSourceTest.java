@@ -144,13 +144,27 @@ class SrvSourceTest {
     }
 
     @Test
-    void overUdpAloneAMissingRecordStaysForAWhile() throws Exception {
+    void overUdpAloneAShortResponseThatHasShrunkIsComplete() throws Exception {
         serve("@ SRV 1 1 80 a.test.", "@ SRV 1 1 80 b.test.", "a.test. A 10.0.0.1", "b.test. A 10.0.0.2");
         EndpointSource source = source(null);
         assertThat(source.next()).hasSize(2);
+
+        serve("@ SRV 1 1 80 a.test.", "a.test. A 10.0.0.1");
+        assertThat(source.next()).hasSize(1);
+    }
+
+    @Test
+    void aRecordThatUdpMayHaveCutStaysForTwentySeconds() throws Exception {
         udpAnswers = 1;
+        serve("@ SRV 1 1 80 a.test.", "@ SRV 1 1 80 b.test.", "a.test. A 10.0.0.1", "b.test. A 10.0.0.2");
+        EndpointSource source = source(null);
+        assertThat(source.next()).hasSize(1);
+
+        serve("@ SRV 1 1 80 b.test.", "@ SRV 1 1 80 a.test.", "a.test. A 10.0.0.1", "b.test. A 10.0.0.2");
         for (int cut = 1; cut < SrvSource.CUT_RESPONSES_TO_REMOVE; cut++) {
             assertThat(source.next()).hasSize(2);
+            assertThat(Duration.ofNanos(source.pauseNanos() * SrvSource.CUT_RESPONSES_TO_REMOVE))
+                    .isLessThan(Duration.ofSeconds(20));
         }
         assertThat(source.next()).hasSize(1);
     }
