@@ -68,7 +68,8 @@ sealed interface AuthConfig extends PolicyConfig {
 
         @Override
         public String describe() {
-            return "auth: jwt, issuer " + rules.issuer() + ", audience " + String.join(" or ", rules.audiences())
+            return "auth: jwt, issuer " + String.join(" or ", rules.issuers()) + ", audience "
+                    + String.join(" or ", rules.audiences())
                     + ", keys from " + keys.location().label()
                     + (rules.scopes().isEmpty() ? "" : ", scopes " + String.join(" ", rules.scopes()))
                     + rules.claims().stream()

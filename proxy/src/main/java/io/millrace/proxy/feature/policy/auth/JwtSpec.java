@@ -24,8 +24,10 @@ final class JwtSpec {
     private static final Duration URL_REFRESH = Duration.ofMinutes(5);
     private static final Duration FILE_REFRESH = Duration.ofSeconds(2);
 
-    private static final Key<String> ISSUER =
-            Key.required("issuer", text("an issuer such as https://id.example.com"), "The token's iss, exactly");
+    private static final Key<List<Located<String>>> ISSUER = Key.required(
+            "issuer",
+            new ListType<>("issuers", text("an issuer such as https://id.example.com"), 1, MAX_ITEMS, true),
+            "The token's iss must be exactly one of these");
     private static final Key<List<Located<String>>> AUDIENCE = Key.required(
             "audience",
             new ListType<>("audiences", text("an audience such as shop"), 1, MAX_ITEMS, true),
@@ -86,7 +88,7 @@ final class JwtSpec {
                         Objects.requireNonNullElse(
                                 jwt.of(REFRESH), keys instanceof KeyLocation.Url ? URL_REFRESH : FILE_REFRESH)),
                 new TokenRules(
-                        jwt.of(ISSUER),
+                        jwt.items(ISSUER).stream().map(Located::value).toList(),
                         jwt.items(AUDIENCE).stream().map(Located::value).toList(),
                         Objects.requireNonNullElse(jwt.of(CLAIMS), Map.<String, List<String>>of()).entrySet().stream()
                                 .map(claim -> new TokenRules.Required(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** What a listener or route requires of a token's claims. Its methods do not allocate. */
 @NullMarked
 record TokenRules(
-        String issuer, List<String> audiences, List<Required> claims, List<String> scopes, long leewayMillis) {
+        List<String> issuers, List<String> audiences, List<Required> claims, List<String> scopes, long leewayMillis) {
     private static final String ANY = "*";
 
     /** A claim that must have one of the values, which are in the form of {@link Claims#headerText}. */
@@ -26,7 +26,7 @@ record TokenRules(
     /** Why the token is not valid here and now; null if it is. */
     @Nullable
     TokenRefusal invalidity(Claims token, long nowMillis) {
-        if (!token.isFrom(issuer)) {
+        if (!isFromIssuer(token)) {
             return TokenRefusal.ISSUER;
         }
         if (!isForAudience(token)) {
@@ -36,6 +36,15 @@ record TokenRules(
             return TokenRefusal.EXPIRED;
         }
         return nowMillis + leewayMillis < token.notBeforeMillis() ? TokenRefusal.EARLY : null;
+    }
+
+    private boolean isFromIssuer(Claims token) {
+        for (int i = 0; i < issuers.size(); i++) {
+            if (token.isFrom(issuers.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isForAudience(Claims token) {

@@ -105,4 +105,12 @@ final class JwtSpecTest {
                     .contains("(expected: set)");
         }
     }
+
+    @Test
+    void theIssuerMayBeAListThatIsNotEmpty() {
+        assertThat(problems(GuardSpecsTest.file(VALID.replace("issuer: i", "issuer: [ i, j ]"))))
+                .isEmpty();
+        assertThat(problems(GuardSpecsTest.file(VALID.replace("issuer: i", "issuer: []"))))
+                .hasSize(1);
+    }
 }

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signatures, the cache and the queue, with hand-moved clocks and keys from a file. */
 final class TokenChecksTest {
-    private static final TokenRules RULES = new TokenRules("me", List.of("shop"), List.of(), List.of(), 30_000);
+    private static final TokenRules RULES =
+            new TokenRules(List.of("me"), List.of("shop"), List.of(), List.of(), 30_000);
     private static final TestSigner RSA = TestSigner.of("RS256", "r");
     private static final TestSigner HMAC = TestSigner.of("HS256", "h");
     private static final String VALID = TestSigner.claims("");
@@ -240,7 +241,11 @@ final class TokenChecksTest {
         String token = RSA.token(TestSigner.claims("'scope':'read','roles':['a']"));
         assertValid(token);
         TokenRules rules = new TokenRules(
-                "me", List.of("shop"), List.of(new TokenRules.Required("roles", List.of("a"))), List.of("read"), 0);
+                List.of("me"),
+                List.of("shop"),
+                List.of(new TokenRules.Required("roles", List.of("a"))),
+                List.of("read"),
+                0);
         byte[] head = token.getBytes(ISO_8859_1);
         TokenBytes probe = new TokenBytes();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
