@@ -17,7 +17,9 @@ final class PacketHeader {
     /** A client pads the datagrams that can open a connection to this size, which limits amplification. */
     private static final int MIN_INITIAL_BYTES = 1200;
 
+    private static final int VERSION = 1;
     private static final int LONG_FORM = 0x80;
+    private static final int FIXED_BIT = 0x40;
     private static final int TYPE_BITS = 0x30;
     private static final int ID_LENGTH_OFFSET = 5;
 
@@ -33,6 +35,26 @@ final class PacketHeader {
             return start + 1;
         }
         return datagram.getByte(start + ID_LENGTH_OFFSET) == ID_BYTES ? start + ID_LENGTH_OFFSET + 1 : NONE;
+    }
+
+    /** Whether it may open a connection in another version, where the type bits mean something else. */
+    static boolean needsVersionNegotiation(ByteBuf datagram) {
+        int start = datagram.readerIndex();
+        return datagram.readableBytes() >= MIN_INITIAL_BYTES
+                && (datagram.getByte(start) & LONG_FORM) != 0
+                && datagram.getInt(start + 1) != 0
+                && datagram.getInt(start + 1) != VERSION;
+    }
+
+    /** Writes the reply to such a datagram, which is less than half as long. Spec: RFC 8999 section 6. */
+    static void writeVersionNegotiation(ByteBuf datagram, ByteBuf reply) {
+        int destination = datagram.readerIndex() + ID_LENGTH_OFFSET;
+        int source = destination + 1 + datagram.getUnsignedByte(destination);
+        reply.writeByte(LONG_FORM | FIXED_BIT)
+                .writeInt(0)
+                .writeBytes(datagram, source, 1 + datagram.getUnsignedByte(source))
+                .writeBytes(datagram, destination, source - destination)
+                .writeInt(VERSION);
     }
 
     static boolean isInitial(ByteBuf datagram) {

@@ -39,6 +39,10 @@ public final class QuicPort {
         if (router.route(shared, from, to, datagram)) {
             return;
         }
+        if (PacketHeader.needsVersionNegotiation(datagram)) {
+            negotiateVersion(from, to, datagram);
+            return;
+        }
         int tokenLength = PacketHeader.tokenLengthIndex(datagram);
         QuicServer server = tokenLength == PacketHeader.NONE ? null : serverFor(to);
         if (server == null) {
@@ -48,6 +52,19 @@ public final class QuicPort {
         } else {
             // After a Retry of ours it would have our connection ID, so its token is from another server.
             server.retry(from, datagram.setByte(tokenLength, 0));
+        }
+    }
+
+    private void negotiateVersion(InetSocketAddress from, InetSocketAddress to, ByteBuf datagram) {
+        if (!acceptor.admits(from)) {
+            return;
+        }
+        ByteBuf reply = shared.worker.allocator().directBuffer();
+        try {
+            PacketHeader.writeVersionNegotiation(datagram, reply);
+            acceptor.send(reply, to, from);
+        } finally {
+            reply.release();
         }
     }
 

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -244,6 +245,20 @@ class Http3ListenerIT {
             socket.receive(reply);
 
             assertThat(reply.getData()[0] & 0xf0).as("the packet's type").isEqualTo(0xf0);
+        }
+    }
+
+    @Test
+    void offersVersion1ToAClientOfVersion2() throws Exception {
+        site.start().close();
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            socket.setSoTimeout(10_000);
+            send(socket, Arrays.copyOf(HexFormat.of().parseHex("d0" + "6b3343cf" + "02aaaa" + "01bb"), 1200));
+            DatagramPacket reply = new DatagramPacket(new byte[1500], 1500);
+            socket.receive(reply);
+
+            assertThat(HexFormat.of().formatHex(reply.getData(), 0, reply.getLength()))
+                    .isEqualTo("c0" + "00000000" + "01bb" + "02aaaa" + "00000001");
         }
     }
 

@@ -143,6 +143,14 @@ final class Http3ClientsIT {
         assertPortChanges(AIOQUIC, "--nat-rebinding");
     }
 
+    @Test
+    @Tag("http3")
+    void aioquicFallsBackFromVersion2() throws Exception {
+        try (Http3Request request = site.request(AIOQUIC, "/medium", "--version=0x6b3343cf")) {
+            request.assertBody(Http3Site.MEDIUM);
+        }
+    }
+
     private static void assertPortChanges(Http3Program client, String... options) throws Exception {
         List<Http3Request> requests = new ArrayList<>();
         try {

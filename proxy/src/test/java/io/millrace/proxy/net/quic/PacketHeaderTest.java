@@ -76,4 +76,16 @@ class PacketHeaderTest {
         }
         assertThat(accepted).isGreaterThan(100);
     }
+
+    @Test
+    void negotiatesOnlyForAFullDatagramOfAnotherVersion() {
+        assertThat(PacketHeader.needsVersionNegotiation(initial(255, 1200).setInt(4, 2)))
+                .isTrue();
+        assertThat(List.of(
+                        initial(8, 1200),
+                        initial(8, 1199).setInt(4, 2),
+                        initial(8, 1200).setInt(4, 0),
+                        initial(8, 1200).setInt(4, 2).setByte(3, 0x40)))
+                .noneMatch(PacketHeader::needsVersionNegotiation);
+    }
 }
