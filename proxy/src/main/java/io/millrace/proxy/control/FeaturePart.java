@@ -7,6 +7,7 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.policy.RequestFilter;
+import io.millrace.proxy.traffic.policy.ResponseFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -48,6 +49,11 @@ public interface FeaturePart extends NodePart<Void> {
 
     /** A filter that sees every HTTP request before the policies of its route; null for none. */
     default @Nullable RequestFilter firstFilter(Config config) {
+        return null;
+    }
+
+    /** The same for every response. */
+    default @Nullable ResponseFilter firstResponseFilter(Config config) {
         return null;
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.control;
 
 import io.millrace.proxy.config.Config;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -12,6 +13,11 @@ import org.jspecify.annotations.NullMarked;
 public interface RollbackPart {
     /** Called before a reload of a changed file, while the configuration to return to is still active. */
     Saved checkpoint();
+
+    /** What a reload to {@code next} would discard, as notes for its preview. It may run beside the other calls. */
+    default List<String> losses(Config next) {
+        return List.of();
+    }
 
     /** What the part keeps for one rollback. No method may fail. */
     interface Saved {

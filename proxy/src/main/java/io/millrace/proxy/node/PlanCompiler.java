@@ -21,6 +21,7 @@ import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import io.millrace.proxy.traffic.policy.RequestFilter;
+import io.millrace.proxy.traffic.policy.ResponseFilter;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -44,6 +45,7 @@ final class PlanCompiler {
     private final RouteTallies tallies;
     private final List<FeaturePart> parts;
     private final List<RequestFilter> firstFilters;
+    private final List<ResponseFilter> firstResponseFilters;
     private final PolicyContext listenerContext;
     private final Map<PolicyKey<?, ?>, PlanBuilder> shared = new HashMap<>();
 
@@ -54,6 +56,10 @@ final class PlanCompiler {
         this.parts = told.parts();
         this.firstFilters = parts.stream()
                 .map(part -> part.firstFilter(config))
+                .filter(Objects::nonNull)
+                .toList();
+        this.firstResponseFilters = parts.stream()
+                .map(part -> part.firstResponseFilter(config))
                 .filter(Objects::nonNull)
                 .toList();
         this.listenerContext = context(null, tallies.scope(listener));
@@ -90,6 +96,7 @@ final class PlanCompiler {
     private PlanBuilder compile(Set<Phase> phases, Policies route, PolicyContext context) {
         PlanBuilder plan = new PlanBuilder();
         firstFilters.forEach(plan::filterRequests);
+        firstResponseFilters.forEach(plan::filterResponses);
         for (Phase phase : phases) {
             if (phase == Phase.RESPONSE
                     && listener.tls() != null

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import com.fasterxml.jackson.core.JacksonException;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.net.loop.WallClock;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +68,16 @@ public final class StoredFiles {
     /** Reads a format. The message of an {@code IOException} completes "the file is", and quotes no secret. */
     public interface Parser<T> {
         T parse(byte[] content) throws IOException, GeneralSecurityException;
+    }
+
+    /** Reads a file that is too large to hold in memory. Its messages are like those of a {@link Parser}. */
+    public interface StreamReader {
+        void read(InputStream in) throws IOException;
+    }
+
+    /** Writes such a file, and keeps to the size limit itself. */
+    public interface StreamWriter {
+        void write(FileChannel out) throws IOException;
     }
 
     private final StateDirectory directory;
@@ -138,13 +150,35 @@ public final class StoredFiles {
         return null;
     }
 
+    /** Like {@link #load}. Returns whether {@code reader} has accepted the file. */
+    public boolean loadStream(String name, StreamReader reader) {
+        Path file = resolve(name);
+        try (InputStream in = open(file)) {
+            reader.read(in);
+            return true;
+        } catch (NoSuchFileException absent) {
+            return false;
+        } catch (FileSystemException e) {
+            skip(file, "cannot read " + file + ": " + describe(e));
+        } catch (EOFException | RuntimeException mayQuoteTheContent) {
+            reject(file, "damaged: not the expected content");
+        } catch (IOException e) {
+            reject(file, describe(e));
+        }
+        return false;
+    }
+
     private byte[] contentOf(Path file) throws IOException {
+        try (InputStream in = open(file)) {
+            return in.readNBytes(maxBytes + 1);
+        }
+    }
+
+    private static InputStream open(Path file) throws IOException {
         if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
             throw new IOException("not a regular file");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(maxBytes + 1);
-        }
+        return Files.newInputStream(file);
     }
 
     private byte[] withinLimit(byte[] content) throws IOException {
@@ -215,6 +249,43 @@ public final class StoredFiles {
         return nextAttempt;
     }
 
+    /** Makes one attempt in the background, if this process owns the directory. The result is whether it wrote the file. */
+    public Future<Boolean> saveStream(String name, StreamWriter content) {
+        Path file = resolve(name);
+        return thread.submit(() -> {
+            synchronized (disk) {
+                try {
+                    if (owned() && directory.tryLock()) {
+                        write(file, content);
+                        return true;
+                    }
+                } catch (IOException e) {
+                    LOG.error("cannot write to {}: {}", file, describe(e));
+                }
+                return false;
+            }
+        });
+    }
+
+    /** Deletes a file now, so that no crash brings it back. Returns false if it is still there. */
+    public boolean remove(String name) {
+        Path file = resolve(name);
+        synchronized (disk) {
+            try {
+                if (owned() && directory.tryLock()) {
+                    Files.deleteIfExists(temporary(file));
+                    setAsideIfRejected(file);
+                    if (Files.deleteIfExists(file)) {
+                        syncParents(file);
+                    }
+                }
+            } catch (IOException e) {
+                skip(file, "cannot delete " + file + ": " + describe(e));
+            }
+            return !Files.exists(file);
+        }
+    }
+
     /** Tries now, on this thread, to write what was saved. */
     public void flush() {
         synchronized (disk) {
@@ -257,7 +328,8 @@ public final class StoredFiles {
         String problem = null;
         for (Map.Entry<Path, Callable<byte[]>> each : List.copyOf(unwritten.entrySet())) {
             try {
-                write(each.getKey(), withinLimit(each.getValue().call()));
+                byte[] content = withinLimit(each.getValue().call());
+                write(each.getKey(), out -> Channels.newOutputStream(out).write(content));
                 unwritten.remove(each.getKey(), each.getValue());
             } catch (Exception e) {
                 problem = problem == null ? "cannot write to " + each.getKey() + ": " + describe(e) : problem;
@@ -267,21 +339,33 @@ public final class StoredFiles {
     }
 
     /** Writes a temporary file and renames it, so a crash at any point leaves the old file or the new one. */
-    private void write(Path file, byte[] content) throws IOException {
+    private void write(Path file, StreamWriter content) throws IOException {
         Files.createDirectories(file.getParent(), permissions("rwx"));
-        String rejection = rejected.get(file);
-        if (rejection != null) {
-            setAside(file, rejection);
-        }
-        Path temporary = Path.of(file + ".tmp");
+        setAsideIfRejected(file);
+        Path temporary = temporary(file);
         Files.deleteIfExists(temporary);
         try (FileChannel out = FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), permissions("rw-"))) {
-            Channels.newOutputStream(out).write(content);
+            content.write(out);
             out.force(true);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);
         }
+        syncParents(file);
+    }
+
+    private static Path temporary(Path file) {
+        return Path.of(file + ".tmp");
+    }
+
+    private void setAsideIfRejected(Path file) throws IOException {
+        String rejection = rejected.get(file);
+        if (rejection != null && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            setAside(file, rejection);
+        }
+    }
+
+    private void syncParents(Path file) throws IOException {
         for (Path up = file.getParent(); up != null && up.startsWith(directory.path()); up = up.getParent()) {
             try (FileChannel entries = FileChannel.open(up)) {
                 entries.force(true);

@@ -64,11 +64,15 @@ final class CacheStore {
         this.maintenance = maintenance;
         this.index = Caffeine.newBuilder()
                 .executor(maintenance)
-                .maximumWeight(sizeBytes - sizeBytes / 8)
+                .maximumWeight(indexLimit(sizeBytes))
                 .weigher(CacheStore::weigh)
                 .evictionListener(this::onEvicted)
                 .build();
         this.eviction = index.policy().eviction().orElseThrow();
+    }
+
+    static long indexLimit(long sizeBytes) {
+        return sizeBytes - sizeBytes / 8;
     }
 
     private static int weigh(String url, Resource resource) {
@@ -226,6 +230,6 @@ final class CacheStore {
         long size = memory.limitBytes();
         long step = size / 32;
         long outside = Math.max(0, memory.usedBytes() - indexed) + wantedBytes.getAndSet(0);
-        eviction.setMaximum(Math.max(0, size - size / 8 - outside / step * step));
+        eviction.setMaximum(Math.max(0, indexLimit(size) - outside / step * step));
     }
 }

@@ -44,8 +44,10 @@ final class CacheTransfer {
             Timing timing,
             long bodyBytes) {
 
-        StoredResponse with(StoredBody body) {
-            return new StoredResponse(status, headers, freshness, variant, body, timing);
+        StoredResponse with(StoredBody body, long shiftNanos) {
+            Timing shifted =
+                    new Timing(timing.receivedNanos() + shiftNanos, timing.latencyNanos(), timing.fullLatencyNanos());
+            return new StoredResponse(status, headers, freshness, variant, body, shifted);
         }
     }
 

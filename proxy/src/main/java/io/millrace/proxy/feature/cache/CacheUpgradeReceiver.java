@@ -19,8 +19,23 @@ final class CacheUpgradeReceiver {
     /** The response whose body is arriving, which may take several messages. */
     private record Arriving(CacheTransfer.EntryHead head, StoredBody body) {}
 
+    private final long shiftNanos;
+
     private @Nullable Arriving arriving;
     private long missingBytes;
+
+    /** @param shiftNanos converts a time on the sender's monotonic clock to one on this process's */
+    CacheUpgradeReceiver(long shiftNanos) {
+        this.shiftNanos = shiftNanos;
+    }
+
+    /** Frees a response whose end has not arrived. */
+    void abandon() {
+        if (arriving != null) {
+            arriving.body().release();
+            arriving = null;
+        }
+    }
 
     /** Returns false for a message of another part. {@code routes} has the IDs of the routes with a cache. */
     boolean receive(TransferMessage message, CacheStore store, Set<String> routes) throws IOException {
@@ -42,7 +57,7 @@ final class CacheUpgradeReceiver {
     private void onItem(byte type, byte[] block, CacheStore store, Set<String> routes) throws IOException {
         if (type == CacheTransfer.HEAD) {
             CacheTransfer.EntryHead head = CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(block)));
-            arriving = null;
+            abandon();
             if (head != null && routes.contains(head.variant().scope().route())) {
                 StoredBody body = StoredBody.begin(store.memory, head.bodyBytes());
                 arriving = body == null ? null : new Arriving(head, body);
@@ -63,7 +78,7 @@ final class CacheUpgradeReceiver {
     private void end(CacheTransfer.EntryHead head, StoredBody body, CacheStore store) {
         body.finish(missingBytes == 0 ? StoredBody.State.COMPLETE : StoredBody.State.BROKEN);
         if (missingBytes == 0) {
-            store.put(head.url(), head.with(body), () -> false);
+            store.put(head.url(), head.with(body, shiftNanos), () -> false);
         }
         body.release();
     }

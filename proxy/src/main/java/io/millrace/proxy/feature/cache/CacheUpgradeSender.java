@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the cache to the successor in an upgrade, and then sends the URLs that are invalidated or purged here.
+ * A {@link CacheFile} stores the same messages.
  *
  * <p>Threading: the thread of the upgrade. Limits: the copy ends after {@value #MAX_SECONDS} s, or {@value #MAX_URLS} URLs
  * because each is looked at again while clients wait. Both processes hold the copied responses until the old one
@@ -66,15 +67,22 @@ final class CacheUpgradeSender {
 
     void copy(TransferSink successor, LongSupplier clock) throws IOException {
         long deadlineNanos = clock.getAsLong() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
-        BooleanSupplier inTime = () -> clock.getAsLong() - deadlineNanos < 0;
-        long roomBytes = successor.freeMemoryBytes() / 2;
+        if (!copy(successor, successor.freeMemoryBytes() / 2, () -> clock.getAsLong() - deadlineNanos < 0)) {
+            LOG.warn("upgrade: the cache is too large to copy in full; the successor gets {} URLs", copied.size());
+        }
+    }
+
+    /** Returns false if a limit ended the copy. */
+    boolean copy(TransferSink successor, long maxBytes, BooleanSupplier inTime) throws IOException {
+        long roomBytes = maxBytes;
+        boolean complete = true;
         for (Map.Entry<String, List<StoredResponse>> entry : store.all()) {
             List<StoredResponse> variants = entry.getValue();
             for (StoredResponse each : variants) {
                 roomBytes -= each.indexBytes(entry.getKey()) + each.body.length();
             }
             if (copied.size() == MAX_URLS || roomBytes < 0 || !inTime.getAsBoolean()) {
-                LOG.warn("upgrade: the cache is too large to copy in full; the successor gets {} URLs", copied.size());
+                complete = false;
                 break;
             }
             copied.add(new CopiedUrl(entry.getKey(), variants.get(0).timing.receivedNanos()));
@@ -86,6 +94,7 @@ final class CacheUpgradeSender {
         // Two rounds settle each URL, so that the round in the pause has little to look up.
         sendRemovals(successor);
         sendRemovals(successor);
+        return complete;
     }
 
     private void send(TransferSink successor, String url, StoredResponse response, BooleanSupplier inTime)

@@ -77,7 +77,7 @@ final class PurgeRoute {
         Origin origin = Steering.origin(call, request.reason());
         Purges.Purged purged;
         try {
-            purged = cache.purges().purge(prefix, origin, request.scope());
+            purged = cache.purge(prefix, origin, request.scope());
         } catch (DecisionRefusedException refused) {
             throw new Problem(HttpResponseStatus.CONFLICT, refused.getMessage());
         }

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * that version has missed a purge, and purges everything.
  *
  * <p>The records are expired from the start, so they take none of the room for overrides. They are replicated all the same,
- * also to a node that returns much later. A starting process reads the old ones while its cache is still empty.
+ * also to a node that returns much later. A starting process applies those that its stored responses have not seen.
  *
  * <p>Threading: any thread but a worker. The fields are guarded by the lock of the decisions.
  */
@@ -56,8 +56,8 @@ final class Purges {
     private final Decisions decisions;
     private final ToLongFunction<Predicate<String>> cache;
 
-    /** The version of each record that has been applied. */
-    private Map<RecordKey, Long> applied = Map.of();
+    /** The version of each record that has been applied, by its subject. */
+    private volatile Map<String, Long> applied = Map.of();
     /** Where the call that is writing a record gets its count. */
     private @Nullable AtomicLong callersCount;
 
@@ -88,8 +88,17 @@ final class Purges {
         return new Purged(removed.get(), delivery);
     }
 
+    Map<String, Long> applied() {
+        return applied;
+    }
+
+    /** Continues from what an earlier process had {@link #applied}. Call it before the decisions are opened. */
+    void resumeFrom(Map<String, Long> earlier) {
+        applied = earlier;
+    }
+
     private long appliedVersion(RecordKey key) {
-        return applied.getOrDefault(key, 0L);
+        return applied.getOrDefault(key.subject(), 0L);
     }
 
     private void apply(DecisionView view) {
@@ -101,7 +110,8 @@ final class Purges {
                 .toList();
         long removed = prefixes.isEmpty() ? 0 : cache.applyAsLong(url -> anyMatches(prefixes, url));
         applied = records.stream()
-                .collect(Collectors.toMap(Decision::key, each -> each.record().version()));
+                .collect(Collectors.toMap(
+                        each -> each.key().subject(), each -> each.record().version()));
         if (callersCount != null) {
             callersCount.set(removed);
             callersCount = null;

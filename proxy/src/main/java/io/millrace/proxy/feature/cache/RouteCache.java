@@ -92,15 +92,24 @@ final class RouteCache implements Interceptor, ResponseFilter {
     /** Handles the backend's response to a request that has bypassed the cache. */
     @Override
     public void apply(Request request, Response response) {
-        // A lookup that was redirected is over by now, and has not bypassed the cache.
-        boolean fromBackend = response.isRedirected() ? !isLookup(request.head().method()) : !response.isLocal();
-        if (!fromBackend || Interception.has(request) || response.status() < 200) {
+        if (!hasBypassed(request, response)) {
             return;
         }
         RequestHead head = request.head();
         response.addHeader(CACHE_STATUS, NAME + (isLookup(head.method()) ? "; fwd=bypass" : "; fwd=method"));
-        // RFC 9111 section 4.4
-        if (!head.method().safe() && response.status() < 400) {
+        invalidate(store, request, response);
+    }
+
+    private static boolean hasBypassed(Request request, Response response) {
+        // A lookup that was redirected is over by now, and has not bypassed the cache.
+        boolean fromBackend = response.isRedirected() ? !isLookup(request.head().method()) : !response.isLocal();
+        return fromBackend && !Interception.has(request) && response.status() >= 200;
+    }
+
+    /** Removes what a successful unsafe request has changed (RFC 9111 section 4.4). */
+    static void invalidate(CacheStore store, Request request, Response response) {
+        RequestHead head = request.head();
+        if (!head.method().safe() && response.status() < 400 && hasBypassed(request, response)) {
             String url = CacheRequest.url(head);
             store.invalidate(url);
             for (HeaderName name : LOCATIONS) {

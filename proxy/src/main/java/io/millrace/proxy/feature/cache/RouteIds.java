@@ -9,9 +9,9 @@ import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.value.Sha256;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,19 +25,20 @@ final class RouteIds {
 
     private RouteIds() {}
 
-    /** Those of all routes with a cache. */
-    static Set<String> of(Config config) {
-        Set<String> ids = new HashSet<>();
+    /** All routes with a cache, by their IDs. */
+    static Map<String, CachedRoute> of(Config config) {
+        Map<String, CachedRoute> routes = new HashMap<>();
         CacheSpec type = Extensions.of(CacheSpec.class).get(0);
         for (ListenerConfig listener : config.listeners()) {
             for (RouteConfig route : listener.routes()) {
                 CacheConfig cache = route.policies().mergedWith(listener.policies(), type);
                 if (cache != null) {
-                    ids.add(of(listener.name(), listener.policies(), route, cache));
+                    routes.putIfAbsent(
+                            of(listener.name(), listener.policies(), route, cache), CachedRoute.of(listener, route));
                 }
             }
         }
-        return ids;
+        return routes;
     }
 
     static String of(String listener, Policies ofListener, RouteConfig route, CacheConfig cache) {

@@ -14,6 +14,7 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.control.client.Problems;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.PreviewReport;
@@ -103,6 +104,7 @@ public final class ReloadPreview {
         }
         active.config().listeners().forEach(listener -> noteUnsampled(listener, next, notes));
         noteCookies(active.pools(), next, notes);
+        node.context().parts(RollbackPart.class).forEach(part -> notes.addAll(part.losses(next)));
         List<TrialResult> trials = new EndpointTrials(node, next, tls, notes).run();
         notes.addAll(lines(read.warnings()));
         notes.addAll(files.warnings());

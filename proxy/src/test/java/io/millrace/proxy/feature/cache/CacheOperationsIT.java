@@ -218,7 +218,6 @@ class CacheOperationsIT {
             InProcessUpgrade upgrade = upgraded.begin();
             send(old, "POST", "/posted");
             upgraded.part(NodeCache.class)
-                    .purges()
                     .purge(UrlPrefix.parse("/purged"), old.decisions().store().automatic(""), null);
             upgraded.finish(upgrade);
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
@@ -14,14 +15,21 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,7 +42,7 @@ class CacheTransferTest {
     private final CacheStore old = new CacheStore(SIZE, Runnable::run);
     private final CacheStore next = new CacheStore(SIZE, Runnable::run);
     private final CacheUpgradeSender sender = new CacheUpgradeSender(old, new Object());
-    private final CacheUpgradeReceiver receiver = new CacheUpgradeReceiver();
+    private final CacheUpgradeReceiver receiver = new CacheUpgradeReceiver(0);
     private final List<Integer> messageBytes = new ArrayList<>();
 
     @AfterEach
@@ -148,6 +156,57 @@ class CacheTransferTest {
         put("a/changed", "route", "en", 11);
         sender.sendRemovals(this::deliver);
         assertThat(copiedUrls()).containsOnly("a/kept");
+    }
+
+    private static CacheFile.Header at(long wallMillis, long nanos) {
+        return new CacheFile.Header(wallMillis, nanos, Map.of("route", false), Map.of("n1/0", 7L));
+    }
+
+    private byte[] file(Path directory, long maxBytes) throws IOException {
+        Path file = Files.createFile(directory.resolve("cache.bin"));
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            CacheFile.write(out, at(100_000, 10), sender, maxBytes, () -> true);
+        }
+        return Files.readAllBytes(file);
+    }
+
+    @Test
+    void aFileOfVersion1LoadsWithTheDowntimeInItsAges(@TempDir Path directory) throws IOException {
+        put("a/ü", "route", "en", 10);
+        Path sample = Path.of("src/test/resources/io/millrace/proxy/compat/cache-1.bin");
+
+        for (byte[] file : List.of(Files.readAllBytes(sample), file(directory, SIZE))) {
+            next.purge(url -> true);
+
+            assertThat(CacheFile.read(new ByteArrayInputStream(file), at(160_000, -5), next))
+                    .isEqualTo(at(100_000, 10));
+
+            StoredResponse loaded = next.variants("a/ü", 0).get(0);
+            StoredResponse written = old.variants("a/ü", 0).get(0);
+            assertThat(loaded.ageNanos(-5)).isEqualTo(TimeUnit.SECONDS.toNanos(62));
+            assertThat(loaded.headers).isEqualTo(written.headers);
+            assertThat(bytes(loaded)).isEqualTo(bytes(written));
+            assertThatIOException()
+                    .isThrownBy(() -> CacheFile.read(new ByteArrayInputStream(file), at(0, 0), next))
+                    .withMessageContaining("future");
+        }
+    }
+
+    @Test
+    void aFileKeepsToItsSizeAndAnyDamageIsFound(@TempDir Path directory) throws IOException {
+        List.of("a/1", "a/2").forEach(url -> put(url, "route", "en", 300_000));
+        byte[] file = file(directory, 500_000);
+        assertThat(file.length).isBetween(300_000, 500_000);
+
+        for (int i = 0; i < file.length; i += 1 + Math.min(i, file.length - i) / 8) {
+            byte[] flipped = file.clone();
+            flipped[i] ^= 4;
+            for (byte[] damaged : List.of(flipped, Arrays.copyOf(file, i))) {
+                assertThatIOException()
+                        .as("byte %d", i)
+                        .isThrownBy(() -> CacheFile.read(new ByteArrayInputStream(damaged), at(100_000, 0), next));
+            }
+        }
     }
 
     @ParameterizedTest
