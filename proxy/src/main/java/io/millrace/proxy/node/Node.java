@@ -182,6 +182,9 @@ public final class Node {
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
             node.openState();
+            if (!inheritance.waiting()) {
+                node.listeners.checkAddresses(config);
+            }
             node.joinCluster(config, material.tls(), waits);
             node.apply(change, material, accessLogs);
         } catch (ConfigChangeException e) {
@@ -250,10 +253,14 @@ public final class Node {
         }
     }
 
-    /** Prepares the remaining parts, then switches to the new configuration. Nothing after the last prepare fails. */
+    /** Prepares the remaining parts, then switches to the new configuration. Only a start can fail after that. */
     private synchronized void apply(ConfigChange change, NodeTls.Material material, Map<String, AccessLog> accessLogs)
             throws ConfigChangeException {
-        change.add(listeners);
+        // The kernel accepts clients as soon as a port is bound, and they would not try another node.
+        boolean bindsLast = stage == Stage.STARTING && !inheritance.waiting();
+        if (!bindsLast) {
+            change.add(listeners);
+        }
         for (FeaturePart part : features.all()) {
             change.add(part);
         }
@@ -274,6 +281,10 @@ public final class Node {
         snapshot = Snapshot.of(next, nextPools, material.tls(), told);
         decisions.onConfig(next);
         change.commit();
+        if (bindsLast) {
+            change.add(listeners);
+            change.commit();
+        }
         retire(before.pools().missingIn(nextPools));
         sessions.forget(Departures.between(poolsBefore, next.pools()));
         publish();
@@ -486,7 +497,7 @@ public final class Node {
         }
     }
 
-    /** Takes no client before the sessions and overrides of a cluster are here. An address that is in use is reported at once. */
+    /** Takes no client before the sessions and overrides of a cluster are here. */
     private void joinCluster(Config config, TlsSetup setup, Consumer<Node> waits) throws ConfigChangeException {
         try {
             cluster = inheritance.waiting()
@@ -516,7 +527,7 @@ public final class Node {
             recovery.inheritFailbacks();
             return;
         }
-        listeners.prepare(config).abort().run();
+
         // The admin listener needs its certificate during the wait.
         snapshot = new Snapshot(config, snapshot.pools(), setup, snapshot.told(), Map.of());
         waits.accept(this);

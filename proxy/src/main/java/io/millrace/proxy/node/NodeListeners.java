@@ -30,6 +30,7 @@ import io.millrace.proxy.traffic.listener.ListenerSettings;
 import java.io.DataInput;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -111,6 +112,38 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 .toList();
         this.admission = admission;
         this.settings = settings;
+    }
+
+    /** Fails if an address is in use or not this machine's. No client can connect meanwhile. */
+    void checkAddresses(Config first) throws ConfigChangeException {
+        SocketPreflight.check(first, workers.all().get(0).transport());
+        try {
+            for (ListenerConfig config : first.listeners()) {
+                for (int index = 0; index < config.binds().size(); index++) {
+                    checkAddress(BindKey.of(config, index), config, first.virtualAddresses());
+                }
+            }
+        } catch (BindException e) {
+            throw new ConfigChangeException(e.getMessage());
+        }
+    }
+
+    private static void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
+        InetSocketAddress address = key.address();
+        if (UnixAddress.isUnix(address)) {
+            try {
+                Path path = SocketFile.pathOf(address);
+                SocketFile.removeStale(path, SocketPermissions.resolve(path, config.socketFile()));
+                return;
+            } catch (IOException e) {
+                throw cannotBindUnix(key, config, e);
+            }
+        }
+        boolean virtual = ha.isVirtual(address.getAddress());
+        BoundSocket.check(config, address, virtual, false);
+        if (NodeQuic.serves(config)) {
+            BoundSocket.check(config, address, virtual, true);
+        }
     }
 
     /** Binds the new addresses. Their connections wait in the kernel until the commit. */
@@ -225,9 +258,13 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             opened.add(socket);
             return new Binding(socket, owner, config, permissions);
         } catch (IOException e) {
-            throw new BindException(
-                    "listener " + config.name() + ": cannot bind " + key.text() + ": " + e.getMessage());
+            throw cannotBindUnix(key, config, e);
         }
+    }
+
+    private static BindException cannotBindUnix(BindKey key, ListenerConfig config, IOException cause) {
+        return new BindException(
+                "listener " + config.name() + ": cannot bind " + key.text() + ": " + cause.getMessage());
     }
 
     private void commit(Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings) {

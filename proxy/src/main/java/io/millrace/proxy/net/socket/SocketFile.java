@@ -96,7 +96,8 @@ public final class SocketFile {
         }
     }
 
-    private static void removeStale(Path path, SocketPermissions permissions) throws IOException {
+    /** Fails if the path is in use. */
+    public static void removeStale(Path path, SocketPermissions permissions) throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.listener;
 
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -132,13 +133,25 @@ public final class BoundSocket {
             }
             socket.besidePredecessor = inherited.overlaps(socket.datagrams(), address);
             if (local && address.getPort() != 0 && !portIsOurs && !socket.besidePredecessor) {
-                socket.requireUnused(address);
+                requireUnused(address, socket.datagrams());
             }
             socket.bindRemainingWorkers();
             return socket;
         } catch (Exception e) {
             socket.close();
             throw new BindException(socket.cannotBind(e));
+        }
+    }
+
+    /** Fails as {@link #open} or {@link #openQuic} would, but does not listen. */
+    public static void check(ListenerConfig listener, InetSocketAddress address, boolean virtual, boolean quic)
+            throws BindException {
+        try {
+            if (FreeBind.checkLocal(address.getAddress(), virtual) && address.getPort() != 0) {
+                requireUnused(address, quic || listener.protocol() == Protocol.UDP);
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new BindException(cannotBind(listener.name(), address, quic, e));
         }
     }
 
@@ -188,9 +201,13 @@ public final class BoundSocket {
     }
 
     private String cannotBind(Exception cause) {
-        return "listener " + listener.name() + ": cannot bind "
-                + configured.getAddress().getHostAddress() + (quic() ? " UDP port " : " port ") + configured.getPort()
-                + (quic() ? " for http3: " : ": ") + reason(cause);
+        return cannotBind(listener.name(), configured, quic(), cause);
+    }
+
+    private static String cannotBind(String listener, InetSocketAddress configured, boolean quic, Exception cause) {
+        return "listener " + listener + ": cannot bind "
+                + configured.getAddress().getHostAddress() + (quic ? " UDP port " : " port ") + configured.getPort()
+                + (quic ? " for http3: " : ": ") + reason(cause);
     }
 
     /** Whether it is a wildcard, bound while a predecessor still serves single addresses on the port. */
@@ -199,8 +216,8 @@ public final class BoundSocket {
     }
 
     /** As {@link Sockets#requireUnused}, for datagrams too. */
-    private void requireUnused(InetSocketAddress address) throws IOException {
-        if (datagrams()) {
+    private static void requireUnused(InetSocketAddress address, boolean datagrams) throws IOException {
+        if (datagrams) {
             try (DatagramChannel probe = DatagramChannel.open(family(address))) {
                 probe.bind(address);
             }
