@@ -1,19 +1,25 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.tier.LastResort;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a pool's {@link LastResort} when tier selection finds no endpoint. It remembers the tier that served last, so
  * that a failing health check alone never moves traffic to another tier.
+ *
+ * <p>Members that fail together are found one by one, so traffic passes through a backup that has failed too. A tier has
+ * therefore served only if it passed a check, or served a client, after it got the traffic.
  *
  * <p>Threading: the health loop.
  */
@@ -21,25 +27,92 @@ import org.jspecify.annotations.NullMarked;
 final class LastResortSelection {
 
     private int lastServingTier;
+    private @Nullable Takeover takeover;
+
+    /** The last time at which a member is known to have worked; null for never. */
+    private @Nullable Long workedNanos;
+
+    private boolean failsOpen;
+
+    /** A tier that has got the traffic, and has yet to show that it works. */
+    private record Takeover(int tier, List<Member> members, long successes, long atNanos) {}
 
     /** Returns {@code selected}, or {@link Mode#PANIC} with all traffic on one tier if the last resort applies. */
-    Selection apply(LastResort policy, Selection selected, List<List<Member>> tiers) {
+    Selection apply(LastResort policy, Selection selected, List<List<Member>> tiers, long nowNanos) {
+        boolean failedOpen = failsOpen;
+        failsOpen = false;
+        if (takeover != null && successes(takeover.members()) > takeover.successes()) {
+            confirmTakeover();
+            workedNanos = nowNanos;
+        }
         if (selected.mode() == Mode.RESERVE && policy == LastResort.PASSING) {
             selected = degradedOnly(tiers);
         }
         if (selected.mode() != Mode.NONE) {
-            rememberServingTier(selected, tiers);
+            rememberServingTier(selected, tiers, nowNanos);
+            if (failedOpen) {
+                // It has just passed its check.
+                confirmTakeover();
+            }
             return selected;
         }
         int tier = policy == LastResort.NONE ? -1 : preferredTier(tiers, LastResortSelection::passes);
         if (tier < 0 && policy == LastResort.FAIL_OPEN) {
             tier = preferredTier(tiers, member -> member.plan().open());
+            failsOpen = tier >= 0;
         }
         if (tier < 0) {
             return selected;
         }
-        lastServingTier = tier;
+        noteTraffic(tier, tiers, nowNanos);
         return allTo(tier, Mode.PANIC, tiers.size());
+    }
+
+    private void noteTraffic(int tier, List<List<Member>> tiers, long nowNanos) {
+        if (tier == lastServingTier) {
+            takeover = null;
+        } else if (takeover == null || takeover.tier() != tier) {
+            takeover = new Takeover(tier, tiers.get(tier), successes(tiers.get(tier)), nowNanos);
+        }
+    }
+
+    /** Counts the tier that has the traffic as having served. */
+    void confirmTakeover() {
+        if (takeover != null) {
+            lastServingTier = takeover.tier();
+            takeover = null;
+        }
+    }
+
+    static long successes(List<Member> members) {
+        return members.stream()
+                .mapToLong(member -> member.plan().traffic().ok())
+                .sum();
+    }
+
+    void onPassed(Member member, long startedNanos) {
+        if (!passes(member)) {
+            return;
+        }
+        workedNanos = startedNanos;
+        if (takeover != null && takeover.tier() == member.plan().tier() && startedNanos - takeover.atNanos() >= 0) {
+            confirmTakeover();
+        }
+    }
+
+    /** While the pool fails open, the members that no other has outlived keep their sticky clients, in any tier. */
+    void addKeepers(BitSet keepers, List<Member> members) {
+        if (!failsOpen || workedNanos == null) {
+            return;
+        }
+        for (Member member : members) {
+            if (member.health() == Health.DOWN
+                    && !member.drilled()
+                    && member.plan().admin() != AdminState.MAINTENANCE
+                    && member.healthSinceNanos() - workedNanos > 0) {
+                keepers.set(member.index());
+            }
+        }
     }
 
     /** The reserve without members that never passed a check. */
@@ -65,10 +138,10 @@ final class LastResortSelection {
     }
 
     /** Of a split, the tier with the largest share counts. A tier that never passed a check does not. */
-    private void rememberServingTier(Selection selected, List<List<Member>> tiers) {
+    private void rememberServingTier(Selection selected, List<List<Member>> tiers, long nowNanos) {
         int largest = selected.parts().indexOf(Collections.max(selected.parts()));
         if (tiers.get(largest).stream().anyMatch(LastResortSelection::passes)) {
-            lastServingTier = largest;
+            noteTraffic(largest, tiers, nowNanos);
         }
     }
 

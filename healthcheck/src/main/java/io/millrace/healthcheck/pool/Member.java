@@ -89,11 +89,15 @@ final class Member {
 
     /** Makes it a member of a pool that has just started, except for its health. */
     void restart() {
-        plan.passOver().succeeded();
-        watch = new PassOverWatch();
+        endBackoff();
         availability = Availability.CLOSED;
         fresh = true;
         addedLater = false;
+    }
+
+    void endBackoff() {
+        plan.passOver().succeeded();
+        watch = new PassOverWatch();
     }
 
     /** Whether it gets no new traffic because its check has no result yet. */

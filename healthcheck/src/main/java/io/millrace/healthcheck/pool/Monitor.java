@@ -414,7 +414,9 @@ public final class Monitor {
                 blocked.onResult(ref.pool().plan().name(), check, result, nowNanos);
                 ref.pool().stopAwaiting(ref.member());
                 if (result.outcome() != Outcome.INCONCLUSIVE) {
-                    ref.pool().probed(ref.member(), result.outcome() != Outcome.FAIL, nowNanos);
+                    boolean passed = result.outcome() != Outcome.FAIL;
+                    ref.pool().probed(ref.member(), passed, nowNanos);
+                    ref.pool().followOutage(ref.member(), passed, startedNanos, checker::hurry);
                 }
                 if (result.outcome() == Outcome.PASS || result.outcome() == Outcome.DEGRADED) {
                     ref.pool().confirmation().onPassed(ref.member(), startedNanos);

@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * All decisions on one pool: from verdicts, pass-overs, ejections and the operator's word to where new traffic goes.
@@ -92,6 +93,8 @@ public final class PoolHealth {
     private final Gone gone = new Gone();
     private final RestartGate restartGate = new RestartGate();
     private final PoolConfirmation confirmation = new PoolConfirmation();
+    private final FutileEjections futile = new FutileEjections();
+    private PoolOutage outage = new PoolOutage();
     private LastResortSelection lastResort = new LastResortSelection();
     private FirstCheckGate gate = new FirstCheckGate();
     private Selection selection;
@@ -133,6 +136,7 @@ public final class PoolHealth {
      * @param why the operator's words for states and weights that differ; empty for a change of the configuration
      */
     void apply(PoolPlan next, List<Cause> why, long nowNanos) {
+        releaseVerdicts(nowNanos);
         Map<String, Member> before = new HashMap<>();
         members.forEach(member -> before.put(member.plan().name(), member));
         boolean addedLater = plan != null;
@@ -158,6 +162,7 @@ public final class PoolHealth {
         List<List<Member>> tiersBefore = tiers;
         arrangeTiers();
         holds.onTiers(tiers);
+        futile.onMembers(members);
         watched.retainAll(new HashSet<>(members));
         gone.retain(new HashSet<>(members));
         if (tierSelection == null) {
@@ -291,6 +296,56 @@ public final class PoolHealth {
 
     /** The probes of a member say something else than before. */
     void verdict(Member member, VerdictChange change, long nowNanos) {
+        if (!outage.tryHold(member, change, nowNanos)) {
+            applyVerdict(member, change, nowNanos);
+        }
+    }
+
+    private void releaseVerdicts(long nowNanos) {
+        outage.release((member, change) -> {
+            applyVerdict(member, change, nowNanos);
+            member.endBackoff();
+        });
+    }
+
+    /** Notes a conclusive result for the start and the end of an outage. {@code hurry} brings a check forward. */
+    void followOutage(Member member, boolean passed, long startedNanos, Consumer<Check> hurry) {
+        outage.onResult(member, passed, startedNanos, members, hurry);
+        if (passed) {
+            lastResort.onPassed(member, startedNanos);
+        }
+    }
+
+    private boolean tryEndOutage(long nowNanos) {
+        if (outage.releaseDue(nowNanos)) {
+            releaseVerdicts(nowNanos);
+        }
+        boolean ended = outage.update(members) || futile.tryUndo(tierSelection, tiers.size(), nowNanos);
+        if (ended) {
+            releaseVerdicts(nowNanos);
+            forgetOutage(nowNanos);
+        }
+        futile.onDecision(members, tierSelection, nowNanos);
+        if (outage.ongoing()) {
+            futile.stop();
+        }
+        return ended;
+    }
+
+    /** Failures during an outage of the whole pool do not show that one member is worse than another. */
+    private void forgetOutage(long nowNanos) {
+        outliers.restart("the pool has recovered from an outage", nowNanos);
+        for (Member member : members) {
+            if (LastResortSelection.passes(member)) {
+                if (member.watch().pending()) {
+                    events.passedOverNoMore(member, nowNanos);
+                }
+                member.endBackoff();
+            }
+        }
+    }
+
+    private void applyVerdict(Member member, VerdictChange change, long nowNanos) {
         if (member.health() != change.after()) {
             events.verdict(member, change, nowNanos);
             member.health(change.after(), change.decidedNanos());
@@ -333,6 +388,8 @@ public final class PoolHealth {
             awaitFirstResult(member, false, FirstCheck.AWAIT, nowNanos);
         }
         watched.clear();
+        futile.stop();
+        outage = new PoolOutage();
         tierSelection = new TierSelection(plan.tiers());
         lastResort = new LastResortSelection();
         gate = new FirstCheckGate();
@@ -470,7 +527,11 @@ public final class PoolHealth {
 
     /** Whether traffic is worth being measured. */
     private boolean pending() {
-        return measuring.active() || !watched.isEmpty() || !gone.isEmpty();
+        return measuring.active()
+                || !watched.isEmpty()
+                || !gone.isEmpty()
+                || outage.holdsVerdicts()
+                || futile.watching();
     }
 
     /** How long until {@link #tick}, or a decision, has something to do. */
@@ -489,6 +550,7 @@ public final class PoolHealth {
         if (slow != null) {
             slow.detector.tick(nowNanos);
         }
+        news |= futile.tick(selection);
         news |= outliers.advance(nowNanos);
         watched.forEach(member -> lookAtPassOver(member, nowNanos));
         watched.removeIf(member -> !member.watch().pending());
@@ -499,7 +561,7 @@ public final class PoolHealth {
 
     /** Whether a decision would come to something, as far as that can be known without making it. */
     boolean undecided(long nowNanos) {
-        return news || due && nowNanos - dueNanos >= 0;
+        return news || outage.releaseDue(nowNanos) || due && nowNanos - dueNanos >= 0;
     }
 
     /** Whether the last decision was long enough ago for another one. */
@@ -513,6 +575,7 @@ public final class PoolHealth {
 
     /** Decides anew. Returns the same object as before when nothing changes. */
     Routing decide(long nowNanos) {
+        boolean recovered = tryEndOutage(nowNanos);
         if (slow != null) {
             slow.detector.returnIfLast(nowNanos);
         }
@@ -524,7 +587,7 @@ public final class PoolHealth {
         for (List<Member> tier : tiers) {
             Supply.Tally tally = newTally(tier);
             for (Member member : tier) {
-                warmth = warmth.and(combine(member, tally, nowNanos));
+                warmth = warmth.and(combine(member, tally, recovered, nowNanos));
             }
             supplies.add(tally.supply());
         }
@@ -532,13 +595,17 @@ public final class PoolHealth {
         holds.impose(tierSelection, plan.tiers().manualFailback());
         Selection selected =
                 tierSelection.select(supplies, drill.active() ? suppliesWithoutDrill() : supplies, nowNanos);
+        if (recovered && selected.share(0) == 1) {
+            // The backups have no traffic to win back.
+            IntStream.range(1, tiers.size()).forEach(tierSelection::forget);
+        }
         int awaitedTier = open || tiers.isEmpty()
                 ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, holds.firstExceeded(selected))
                 : 0;
         boolean waits = awaitedTier >= 0;
         selection = waits
                 ? LastResortSelection.allTo(awaitedTier, Mode.RESERVE, tiers.size())
-                : lastResort.apply(plan.tiers().lastResort(), selected, tiers);
+                : lastResort.apply(plan.tiers().lastResort(), selected, tiers, nowNanos);
         if (!waits && plan.firstCheck() != FirstCheck.SPREAD) {
             // First results were awaited, so a backup that serves from the start does so for a real failure.
             tierSelection.barBypassedTiers();
@@ -556,6 +623,10 @@ public final class PoolHealth {
         Routing next = waits
                 ? Lanes.waiting(plan, tiers, selection, !open, nowNanos)
                 : Lanes.of(plan, tiers, selection, nowNanos);
+        if (!waits && plan.tiers().overprovisioning() > 0) {
+            lastResort.addKeepers(next.keepers(), members);
+            futile.addKeepers(next.keepers());
+        }
         routing = next.equals(routing) ? routing : next;
         drill.onDecided(members, routing);
         return routing;
@@ -598,9 +669,9 @@ public final class PoolHealth {
         }
     }
 
-    private Warmth combine(Member member, Supply.Tally tally, long nowNanos) {
+    private Warmth combine(Member member, Supply.Tally tally, boolean recovered, long nowNanos) {
         long slowStartNanos = plan.slowStart().toNanos();
-        member.combine(otherTierServes(member.plan().tier()), nowNanos);
+        member.combine(!recovered && otherTierServes(member.plan().tier()), nowNanos);
         int tierPercent = member.tierPercent(nowNanos, slowStartNanos);
         tally.add(member.tierAvailability(), member.health(), member.plan().weight(), tierPercent);
         long changeInNanos = member.nextChangeInNanos(nowNanos, slowStartNanos);

@@ -36,11 +36,12 @@ public final class RoutingForecast {
         LastResortSelection lastResort = new LastResortSelection();
         if (status.selection().parts().size() == present.size()) {
             // Only to record the tier that serves now.
-            lastResort.apply(plan.tiers().lastResort(), status.selection(), present);
+            lastResort.apply(plan.tiers().lastResort(), status.selection(), present, 0);
+            lastResort.confirmTakeover();
         }
         List<List<Member>> tiers = tiers(status, lost);
         Selection selection =
-                lastResort.apply(plan.tiers().lastResort(), tierSelection.select(supplies(tiers), 0), tiers);
+                lastResort.apply(plan.tiers().lastResort(), tierSelection.select(supplies(tiers), 0), tiers, 0);
         return Lanes.of(plan, tiers, selection, 0).shares(status.members().size());
     }
 

@@ -12,6 +12,7 @@ import io.millrace.healthcheck.tier.Supply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * The story of a pool's shares: what is a failover, what a failback, and what caused it.
@@ -171,7 +172,7 @@ final class Shifts {
         int loser = next.part(tier) < before.part(tier) ? tier : weakenedLoserOrNone(before, next);
         if (loser < 0 && everAvailable(tier)) {
             cameBack(tier, before, next, nowNanos);
-        } else if (loser >= 0 && everAvailable(loser)) {
+        } else if (loser >= 0 && everAvailable(loser) && !onlyWarmed(before, next)) {
             failedOver(loser, before, next, causeOfFailover(loser, before, next, nowNanos), nowNanos);
         }
     }
@@ -192,6 +193,14 @@ final class Shifts {
                 : loss;
     }
 
+    /** Tiers that are too weak share in proportion, which changes with each step of a slow start. */
+    private static boolean onlyWarmed(Decided before, Decided next) {
+        return IntStream.range(0, tiers(before, next)).noneMatch(tier -> supplyChanged(tier, before, next))
+                && IntStream.range(0, tiers(before, next))
+                        .anyMatch(tier -> next.supply(tier).coldWeight()
+                                < before.supply(tier).coldWeight());
+    }
+
     private static boolean supplyChanged(int tier, Decided before, Decided next) {
         return before.supply(tier).availableWeight() != next.supply(tier).availableWeight()
                 || before.supply(tier).knownWeight() != next.supply(tier).knownWeight();
@@ -206,6 +215,8 @@ final class Shifts {
                     ? returned.and(tier, before.supply(tier), next.supply(tier))
                     : returned.and(Words.tier(tier) + " has recovered from the outage, and waits for its failback");
             failedOver(tier, before, next, cause, nowNanos);
+        } else if (tier >= 0 && next.part(tier) > before.part(tier) && everAvailable(tier)) {
+            cameBack(tier, before, next, nowNanos);
         }
     }
 

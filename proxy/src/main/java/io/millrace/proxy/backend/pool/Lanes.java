@@ -23,12 +23,14 @@ final class Lanes {
     private final BitSet pending;
     private final boolean awaitsChecks;
     private final boolean canServe;
+    private final boolean panic;
     private final Algorithm.Plan[] plans;
 
     private Lanes(Routing routing, Algorithm algorithm, Lanes earlier) {
         this.lanes = routing.lanes();
         this.keepers = routing.keepers();
         this.down = routing.down();
+        this.panic = routing.mode() == Mode.PANIC;
         this.fallback = routing.fallback().stream().toArray();
         this.pending = routing.pending();
         this.awaitsChecks = !pending.isEmpty();
@@ -79,6 +81,10 @@ final class Lanes {
     /** Whether a member's first health check is under way. */
     boolean pending(int member) {
         return awaitsChecks && pending.get(member);
+    }
+
+    boolean panic() {
+        return panic;
     }
 
     boolean awaitsChecks() {

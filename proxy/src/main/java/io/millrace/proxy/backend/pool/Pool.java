@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolHealth;
 import io.millrace.healthcheck.pool.PoolPlan;
@@ -56,6 +57,9 @@ public final class Pool {
     private volatile boolean unreachable;
     /** When it last stopped being unreachable; null if it never was. */
     private volatile Long reachableSinceNanos;
+
+    /** When a sticky client last found that connects to all endpoints had failed; null for never. */
+    private volatile Long allFailedNanos;
 
     private volatile ReplacedPools replaced = ReplacedPools.NONE;
 
@@ -244,6 +248,7 @@ public final class Pool {
             return null;
         }
         if (tried == null) {
+            boolean ignoresBackoff = !endpoints[place].passOver().inUse() && lanes.keeps(place) && inOutage(nowNanos);
             Endpoint own = keptOrNull(worker, place, nowNanos);
             if (own != null) {
                 counters.affinity().kept().increment();
@@ -252,7 +257,7 @@ public final class Pool {
             if (affinity.failsWhenDown() && lanes.keeps(place) && restarting(endpoints[place], nowNanos)) {
                 return endpoints[place];
             }
-            if (!affinity.failsWhenDown() && lanes.keeps(place) && allInBackoff(nowNanos)) {
+            if (!affinity.failsWhenDown() && ignoresBackoff) {
                 counters.affinity().kept().increment();
                 counters.picks().count(worker.index(), tiers[place]);
                 return endpoints[place];
@@ -262,11 +267,23 @@ public final class Pool {
         return affinity.failsWhenDown() && !onIdleTier(place) ? null : pickOrNull(worker, tried, key, nowNanos);
     }
 
-    /** Whether every endpoint in service is in connect backoff, so that none is a better choice than a client's own. */
-    private boolean allInBackoff(long nowNanos) {
+    /**
+     * Whether no endpoint is a better choice than a client's own. This outlasts the first successful connect, because
+     * the health loop needs a moment to end the backoff of the other endpoints.
+     */
+    private boolean inOutage(long nowNanos) {
+        if (lanes.panic() || allInBackoff()) {
+            allFailedNanos = nowNanos;
+            return true;
+        }
+        Long lastNanos = allFailedNanos;
+        return lastNanos != null && nowNanos - lastNanos < PassOver.FIRST_MOMENT_NANOS;
+    }
+
+    private boolean allInBackoff() {
         Lanes current = lanes;
         for (int place = 0; place < endpoints.length; place++) {
-            if (!endpoints[place].passOver().passedOver(nowNanos) && (current.keeps(place) || current.contain(place))) {
+            if (endpoints[place].passOver().inUse() && (current.keeps(place) || current.contain(place))) {
                 return false;
             }
         }

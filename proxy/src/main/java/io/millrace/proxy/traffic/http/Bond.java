@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.CookieAffinity;
 import io.millrace.proxy.backend.pool.Pool;
@@ -99,7 +100,8 @@ final class Bond {
         if (way == Way.TABLE) {
             table.answered(answer, endpoint, nowNanos);
         }
-        return way == Way.COOKIE ? cookie.bindingOrNull(endpoint, overTls || forwardedSecure) : null;
+        boolean binds = way == Way.COOKIE && Answer.ofStatus(answer.status()) != Answer.GATEWAY_FAILURE;
+        return binds ? cookie.bindingOrNull(endpoint, overTls || forwardedSecure) : null;
     }
 
     /** Whether the request has a valid cookie, or a key for the table. */

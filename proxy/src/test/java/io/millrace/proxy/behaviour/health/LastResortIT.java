@@ -113,6 +113,7 @@ class LastResortIT {
             watched.awaitHealth(UP, UP);
             (primaryFailsFirst ? a : b).failChecks();
             watched.awaitHealth(primaryFailsFirst ? DOWN : UP, primaryFailsFirst ? UP : DOWN);
+            assertThat(responders(watched.node(), "http")).containsExactly(primaryFailsFirst ? "b" : "a");
             (primaryFailsFirst ? b : a).failChecks();
             watched.awaitHealth(DOWN, DOWN);
             assertThat(watched.pool().selection().mode()).isEqualTo(Mode.PANIC);
