@@ -45,6 +45,11 @@ public final class ConfigText {
         return file;
     }
 
+    /** The file's content, with its secrets. */
+    public byte[] bytes() {
+        return bytes.clone();
+    }
+
     /** The SHA-256 of the file's bytes as {@code sha256sum} prints it. */
     public String sha256() {
         String known = sha256;

@@ -11,6 +11,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface RollbackPart {
+    /** How long a checkpoint is kept. Longer than any guard window. */
+    long KEPT_MINUTES = 15;
+
     /** Called before a reload of a changed file, while the configuration to return to is still active. */
     Saved checkpoint();
 

@@ -1,7 +1,6 @@
 package io.millrace.proxy.node;
 
 import io.millrace.healthcheck.Health;
-import io.millrace.healthcheck.name.KnownName;
 import io.millrace.healthcheck.outlier.Decision;
 import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.pool.PoolMemory;
@@ -45,11 +44,12 @@ final class HealthUpgrade implements UpgradePart {
                 write(pool.getValue(), out);
             }));
         }
-        for (Map.Entry<String, KnownName> name : hostNames.known().entrySet()) {
+        for (Map.Entry<String, List<InetAddress>> name :
+                hostNames.recentAddresses().entrySet()) {
             successor.send(TransferMessage.of(HOST_NAME, out -> {
                 out.writeUTF(name.getKey());
-                out.writeInt(name.getValue().addresses().size());
-                for (InetAddress address : name.getValue().addresses()) {
+                out.writeInt(name.getValue().size());
+                for (InetAddress address : name.getValue()) {
                     out.writeByte(address.getAddress().length);
                     out.write(address.getAddress());
                 }

@@ -5,7 +5,6 @@ import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.session.Departures;
-import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
@@ -87,6 +86,9 @@ public final class Node {
     /** Set once, as soon as the rest of the node is constructed. */
     private NodeFeatures features;
 
+    /** Set once, when the state directory is open. */
+    private GeneratedSecret cookieSecret;
+
     private volatile Snapshot snapshot;
     private volatile InForce inForce;
 
@@ -112,7 +114,7 @@ public final class Node {
         STOPPING
     }
 
-    private Node(Config config, Transport.Choice transport, Inheritance inheritance, Secrets cookieSecret) {
+    private Node(Config config, Transport.Choice transport, Inheritance inheritance) {
         this.inheritance = inheritance;
         NodeConfig node = config.node();
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
@@ -142,7 +144,7 @@ public final class Node {
         nodeMeters.add(metrics -> NodeMeters.addState(metrics, decisions));
         snapshot = new Snapshot(
                 config,
-                Pools.none(count, Seeds.next(), cookieSecret),
+                Pools.none(count, Seeds.next()),
                 TlsSetup.NONE,
                 new Told(Map.of(), RouteTallies.NONE, List.of()),
                 Map.of());
@@ -170,12 +172,7 @@ public final class Node {
             throw new NodeStartException("only the epoll transport can take over sockets"
                     + " (expected: node.transport auto or epoll); restart the node instead");
         }
-        Node node;
-        try {
-            node = new Node(config, transport, inheritance, SecretsUpgrade.cookieSecret(inheritance));
-        } catch (IOException e) {
-            throw new NodeStartException(e.getMessage());
-        }
+        Node node = new Node(config, transport, inheritance);
         node.features = new NodeFeatures(node, node.logs, Descriptors.probes(node.freeDescriptors));
         node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
@@ -268,6 +265,7 @@ public final class Node {
         Sessions nextSessions = change.prepare(sessions);
 
         Config next = change.next();
+        cookieSecret.storeIfUsed(next);
         Snapshot before = snapshot;
         List<PoolConfig> poolsBefore = poolsInForce;
         poolsInForce = hostNames.apply(next.names(), features.pools(next));
@@ -492,6 +490,9 @@ public final class Node {
             }
             new DecisionUpgrade(decisions.store())
                     .open(inheritance, () -> features.all().forEach(FeaturePart::open));
+            cookieSecret = new GeneratedSecret(decisions.directory(), SecretsUpgrade.cookieSecret(inheritance));
+            Pools none = Pools.none(workers.count(), Seeds.next(), cookieSecret.secret());
+            snapshot = new Snapshot(snapshot.config(), none, snapshot.tls(), snapshot.told(), Map.of());
         } catch (IOException e) {
             throw new ConfigChangeException(e.getMessage());
         }

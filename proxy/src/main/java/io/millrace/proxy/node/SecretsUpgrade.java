@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Passes on the secrets that exist only in memory: the TLS ticket keys, and the secret of affinity cookies without a file. */
+/** Passes on the generated secrets: the TLS ticket keys, and the secret of affinity cookies without a file. */
 @NullMarked
 final class SecretsUpgrade implements UpgradePart {
 
@@ -27,11 +28,11 @@ final class SecretsUpgrade implements UpgradePart {
         this.snapshot = snapshot;
     }
 
-    /** The predecessor's cookie secret, or a new one. */
-    static Secrets cookieSecret(Inheritance inheritance) throws IOException {
+    /** The predecessor's cookie secret; null without a predecessor. */
+    static @Nullable Secrets cookieSecret(Inheritance inheritance) throws IOException {
         List<TransferMessage> offered = inheritance.take(COOKIE_SECRET);
         return offered.isEmpty()
-                ? Secrets.random()
+                ? null
                 : Secrets.of(TransferMessage.readBytes(offered.get(0).body()));
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.sessionsync.shared;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +28,8 @@ public final class SharedState {
     private static final int MAX_UNSENT = 1_024;
 
     private static final int SUMS_BYTES = Long.BYTES * SharedMap.BUCKETS;
+    private static final byte PROBLEM_VERSION = 1;
+    private static final int MAX_PROBLEM_BYTES = 1_024;
 
     /** Receives changes. It is called under locks, on any thread, and must only wake another thread. */
     public interface Listener {
@@ -53,6 +56,7 @@ public final class SharedState {
     private final BlockingQueue<SharedRecord> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
     private long[] appliedSums = new long[SharedMap.BUCKETS];
     private boolean successorComing;
+    private byte[] storeProblem = new byte[0];
     private volatile boolean synced;
     private volatile boolean caughtUp;
 
@@ -96,7 +100,13 @@ public final class SharedState {
     }
 
     /** Reports to the other nodes that these records have taken effect here. */
-    public synchronized void markApplied(SharedMap.Snapshot applied) {
+    public void markApplied(SharedMap.Snapshot applied) {
+        markApplied(applied, null);
+    }
+
+    /** The same, with the reason why this node could not store them; null for none. */
+    public synchronized void markApplied(SharedMap.Snapshot applied, @Nullable String problem) {
+        storeProblem = (problem == null ? "" : problem).getBytes(StandardCharsets.UTF_8);
         long[] sums = new long[SharedMap.BUCKETS];
         applied.records().forEach(record -> sums[SharedMap.bucket(record.key())] += record.fingerprint());
         appliedSums = sums;
@@ -109,12 +119,17 @@ public final class SharedState {
         publishApplied();
     }
 
-    /* The announcement is one byte after the sums, which older releases ignore. */
+    /* After the sums: one byte for the announcement, then a version and the store problem. Older releases ignore them. */
     private void publishApplied() {
-        ByteBuffer content = ByteBuffer.allocate(SUMS_BYTES + (successorComing ? 1 : 0));
+        int problemBytes = Math.min(storeProblem.length, MAX_PROBLEM_BYTES);
+        ByteBuffer content =
+                ByteBuffer.allocate(SUMS_BYTES + (problemBytes > 0 ? 2 + problemBytes : successorComing ? 1 : 0));
         content.asLongBuffer().put(appliedSums);
         if (successorComing) {
             content.put(SUMS_BYTES, (byte) 1);
+        }
+        if (problemBytes > 0) {
+            content.put(SUMS_BYTES + 1, PROBLEM_VERSION).put(SUMS_BYTES + 2, storeProblem, 0, problemBytes);
         }
         reports.publish(APPLIED_TOPIC, content.array());
     }
@@ -138,6 +153,22 @@ public final class SharedState {
                                 agrees(applied.get(node), sums, keys) ? Confirmation.CONFIRMED : Confirmation.PENDING;
                         }));
         return result;
+    }
+
+    /** Why other nodes could not store the records that they last applied, by node name. */
+    public SortedMap<String, String> storeProblems() {
+        SortedMap<String, String> problems = new TreeMap<>();
+        reports.current(APPLIED_TOPIC).forEach((node, applied) -> {
+            int length = Math.min(applied.remaining() - SUMS_BYTES - 2, MAX_PROBLEM_BYTES);
+            if (length > 0 && applied.get(SUMS_BYTES + 1) == PROBLEM_VERSION) {
+                problems.put(
+                        node,
+                        StandardCharsets.UTF_8
+                                .decode(applied.slice(SUMS_BYTES + 2, length))
+                                .toString());
+            }
+        });
+        return problems;
     }
 
     private static boolean agrees(@Nullable ByteBuffer applied, long[] sums, Collection<SharedRecord.RecordKey> keys) {

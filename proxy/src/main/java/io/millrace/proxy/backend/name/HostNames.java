@@ -59,6 +59,7 @@ public final class HostNames implements AutoCloseable {
     private final Runnable onChange;
     private final Supplier<Collection<Pool>> pools;
     private final FailingNames failing;
+    private final RecentAddresses recent = new RecentAddresses();
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-names");
     private final AtomicBoolean changed = new AtomicBoolean();
     private volatile Map<String, Set<String>> poolsByName = Map.of();
@@ -87,6 +88,7 @@ public final class HostNames implements AutoCloseable {
     public List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written) {
         Map<String, Set<String>> wanted = Expansion.poolsByName(written);
         poolsByName = wanted;
+        names.inherit(recentAddresses());
         await(names.apply(policy, wanted.keySet()));
         health.retainHostNames(
                 (pool, name) -> wanted.getOrDefault(name, Set.of()).contains(pool));
@@ -101,7 +103,14 @@ public final class HostNames implements AutoCloseable {
 
     /** As {@link Names#inherit}. */
     public void inherit(Map<String, List<InetAddress>> addresses) {
-        names.inherit(addresses);
+        addresses.forEach((name, known) -> recent.add(name, known, NanoClock.now()));
+    }
+
+    /** The addresses of the names in use, and of those that a recent change has removed. */
+    public Map<String, List<InetAddress>> recentAddresses() {
+        long nowNanos = NanoClock.now();
+        names.known().forEach((name, known) -> recent.add(name, known.addresses(), nowNanos));
+        return recent.all(nowNanos);
     }
 
     /** The pools of a configuration that is not applied, with the addresses that its names have within a time. */

@@ -42,6 +42,11 @@ public final class DeliveryLines {
         if (delivery.storeProblem() != null) {
             lines.add(new Line(Tone.BAD, "not stored: " + delivery.storeProblem()));
         }
+        if (delivery.notStored() != null) {
+            delivery.notStored()
+                    .forEach(peer ->
+                            lines.add(new Line(Tone.BAD, "not stored by " + peer.node() + ": " + peer.problem())));
+        }
         return lines;
     }
 

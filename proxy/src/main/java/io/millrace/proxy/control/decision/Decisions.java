@@ -300,7 +300,10 @@ public final class Decisions {
         if (directory != null && files != null) {
             problem = written ? files.writeProblem() : "writing to " + directory.path() + " has not finished yet";
         }
-        result.complete(new Delivery(scope, directory != null && problem == null, problem, nodes));
+        SortedMap<String, String> peerProblems = shared.storeProblems();
+        // A peer reports anew only when it confirms a record.
+        peerProblems.keySet().removeIf(peer -> keys.isEmpty() || nodes.get(peer) != Confirmation.CONFIRMED);
+        result.complete(new Delivery(scope, directory != null && problem == null, problem, nodes, peerProblems));
     }
 
     private synchronized void refresh() {
@@ -338,7 +341,7 @@ public final class Decisions {
             // Completions may run in any order, and an earlier state must not be confirmed after a later one.
             synchronized (shared) {
                 if (cluster.equals(applied)) {
-                    shared.markApplied(cluster);
+                    shared.markApplied(cluster, files == null ? null : files.writeProblem());
                 }
             }
         });

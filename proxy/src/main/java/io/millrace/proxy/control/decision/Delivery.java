@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param stored whether it is in the state directory
  * @param storeProblem why not, if there is a state directory
  * @param nodes all nodes that it is meant for, including this one
+ * @param peerStoreProblems why other nodes that have confirmed it could not store it
  */
 @NullMarked
 public record Delivery(
-        OverrideScope scope, boolean stored, @Nullable String storeProblem, SortedMap<String, Confirmation> nodes) {}
+        OverrideScope scope,
+        boolean stored,
+        @Nullable String storeProblem,
+        SortedMap<String, Confirmation> nodes,
+        SortedMap<String, String> peerStoreProblems) {}

@@ -2,6 +2,7 @@ package io.millrace.proxy.control.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.control.decision.Delivery;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,14 @@ public record DeliveryReport(
         List<String> confirmed,
 
         @JsonPropertyDescription("Nodes that have not confirmed it")
-        List<UnconfirmedNode> unconfirmed) {
+        List<UnconfirmedNode> unconfirmed,
+
+        @JsonPropertyDescription("Other nodes that apply it but could not store it; missing if there are none")
+        @Nullable
+        List<UnstoredNode> notStored) {
+
+    /** A node that could not write a change to its state directory. */
+    public record UnstoredNode(String node, String problem) {}
 
     /** A node that has not confirmed a change. */
     public record UnconfirmedNode(String node, Unconfirmed reason) {}
@@ -46,6 +54,15 @@ public record DeliveryReport(
                 case UNSUPPORTED -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.OLDER_VERSION));
             }
         });
-        return new DeliveryReport(delivery.scope(), delivery.stored(), delivery.storeProblem(), confirmed, unconfirmed);
+        List<UnstoredNode> notStored = delivery.peerStoreProblems().entrySet().stream()
+                .map(peer -> new UnstoredNode(peer.getKey(), Harmless.line(peer.getValue())))
+                .toList();
+        return new DeliveryReport(
+                delivery.scope(),
+                delivery.stored(),
+                delivery.storeProblem(),
+                confirmed,
+                unconfirmed,
+                notStored.isEmpty() ? null : notStored);
     }
 }

@@ -390,6 +390,16 @@ public final class StoredFiles {
         thread.execute(() -> list(subdirectory).stream().filter(unused).forEach(name -> delete(resolve(name), before)));
     }
 
+    /** Deletes a file whose saved content could not be written yet. The write is still retried. */
+    public void deleteOutdated(String name) {
+        Path file = resolve(name);
+        synchronized (disk) {
+            if (unwritten.containsKey(file) && !rejected.containsKey(file)) {
+                delete(file, Instant.MAX);
+            }
+        }
+    }
+
     private void delete(Path file, Instant before) {
         synchronized (disk) {
             try {

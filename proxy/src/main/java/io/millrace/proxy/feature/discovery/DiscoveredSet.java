@@ -83,6 +83,10 @@ final class DiscoveredSet {
         return settings.source().describe();
     }
 
+    String identity() {
+        return settings.source().identity();
+    }
+
     synchronized List<Instance> endpoints() {
         return endpoints;
     }

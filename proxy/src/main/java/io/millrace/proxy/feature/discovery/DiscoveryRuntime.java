@@ -18,6 +18,7 @@ import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,6 +66,7 @@ final class DiscoveryRuntime {
 
     private final NodeContext node;
     private final @Nullable SetFiles files;
+    private final ReplacedSets replaced;
     private final StaleAlarms alarms;
     private final DepartedOverrides departed;
     private final RegistryClients clients;
@@ -76,11 +78,12 @@ final class DiscoveryRuntime {
     private volatile long restUntilNanos = NanoClock.now();
     private boolean ticking;
 
-    DiscoveryRuntime(NodeContext node, StaleAlarms alarms) {
+    DiscoveryRuntime(NodeContext node, StaleAlarms alarms, ReplacedSets replaced) {
         StateDirectory directory = node.store();
         this.node = node;
         this.clients = new RegistryClients(node.http());
         this.files = directory == null ? null : new SetFiles(directory);
+        this.replaced = replaced;
         this.alarms = alarms;
         this.departed = new DepartedOverrides(node);
     }
@@ -92,6 +95,7 @@ final class DiscoveryRuntime {
      */
     NodePart.Prepared<Void> prepare(Config next, DiscoveryConfig config, Map<String, StoredSet> inherited) {
         Active before = active;
+        List<StoredSet> unsaved = new ArrayList<>();
         Map<String, Running> pools = new LinkedHashMap<>();
         config.pools().forEach((name, settings) -> {
             Running known = before.pools().get(name);
@@ -99,7 +103,7 @@ final class DiscoveryRuntime {
                     name,
                     known != null && known.set().suits(settings)
                             ? known
-                            : start(name, settings, known, inherited.get(name)));
+                            : start(name, settings, known, inherited.get(name), unsaved));
         });
         int listed = next.pools().stream()
                 .flatMap(pool -> pool.zones().stream())
@@ -109,7 +113,7 @@ final class DiscoveryRuntime {
         awaitSources(missingIn(prepared, before));
         settle(prepared);
         active = prepared;
-        return new NodePart.Prepared<>(null, () -> commit(before), () -> {
+        return new NodePart.Prepared<>(null, () -> commit(before, unsaved), () -> {
             active = before;
             missingIn(prepared, before).forEach(added -> added.thread().stop());
             // What was settled for the pools that stay has yet to be applied.
@@ -123,15 +127,14 @@ final class DiscoveryRuntime {
                 .toList();
     }
 
-    /** A pool whose source changes keeps its endpoints until the new source has some. */
     private Running start(
             String pool,
             DiscoveryConfig.PoolDiscovery settings,
             @Nullable Running before,
-            @Nullable StoredSet inherited) {
-        List<Instance> initial = before == null
-                ? stored(pool, settings.source().describe(), inherited)
-                : before.set().endpoints();
+            @Nullable StoredSet inherited,
+            List<StoredSet> unsaved) {
+        List<Instance> initial =
+                initial(pool, settings.source(), before == null ? inherited : StoredSet.of(before.set()), unsaved);
         DiscoveredSet set = new DiscoveredSet(pool, settings, initial, NanoClock.now());
         LongAdder failures = before == null ? new LongAdder() : before.failures();
         SourceThread source = new SourceThread(set, settings, clients, this::wake, failures);
@@ -139,21 +142,38 @@ final class DiscoveryRuntime {
         return new Running(set, source, before == null ? new LongAdder() : before.changes(), failures);
     }
 
-    private List<Instance> stored(String pool, String source, @Nullable StoredSet inherited) {
+    /**
+     * What a pool uses until its source reports: the endpoints that it last had with these settings, or else its
+     * present ones.
+     *
+     * @param present those of the active configuration or of the predecessor
+     * @param unsaved gets the set if the pool's file should have it
+     */
+    private List<Instance> initial(
+            String pool, SourceConfig source, @Nullable StoredSet present, List<StoredSet> unsaved) {
         // Also in an upgrade, so that a file of another version is not overwritten.
-        List<Instance> onDisk = files == null ? List.of() : files.read(pool, source);
-        try {
-            if (inherited != null) {
-                List<Instance> endpoints = inherited.instances();
-                if (files != null && source.equals(inherited.source()) && !endpoints.equals(onDisk)) {
-                    files.saveInherited(inherited);
-                }
-                return endpoints;
+        StoredSet onDisk = files == null ? null : files.read(pool);
+        StoredSet chosen = present == null ? onDisk : present;
+        if (chosen == null || !source.identity().equals(chosen.identity())) {
+            if (present == null && onDisk != null) {
+                replaced.add(onDisk);
             }
+            StoredSet earlier = replaced.find(pool, source.identity());
+            chosen = earlier == null ? chosen : earlier;
+        }
+        if (chosen == null || (present == null && !source.describe().equals(chosen.source()))) {
+            return List.of();
+        }
+        try {
+            List<Instance> endpoints = chosen.instances();
+            if (source.describe().equals(chosen.source()) && !chosen.equals(onDisk)) {
+                unsaved.add(chosen);
+            }
+            return endpoints;
         } catch (IOException e) {
             LOG.warn("discovery of pool {}: cannot use the endpoints of the old process: {}", pool, e.getMessage());
+            return present == null ? List.of() : initial(pool, source, null, unsaved);
         }
-        return onDisk;
     }
 
     private static void awaitSources(List<Running> started) {
@@ -174,9 +194,17 @@ final class DiscoveryRuntime {
         }
     }
 
-    private void commit(Active before) {
-        missingIn(before, active).forEach(removed -> removed.thread().stop());
+    private void commit(Active before, List<StoredSet> unsaved) {
+        List<Running> removed = missingIn(before, active);
+        for (Running each : removed) {
+            each.thread().stop();
+            replaced.add(StoredSet.of(each.set()));
+        }
         if (files != null) {
+            if (!removed.isEmpty()) {
+                files.saveNow();
+            }
+            unsaved.forEach(files::saveInitial);
             files.save(active.sets());
             files.prune(active.pools().keySet());
         }
@@ -211,7 +239,7 @@ final class DiscoveryRuntime {
         queued.set(false);
         try {
             // Between reloads, the sets are those of the active configuration.
-            Active now = node.betweenReloads(() -> {
+            node.betweenReloads(() -> {
                 long beganNanos = NanoClock.now();
                 if (settle(active)) {
                     node.refreshEndpoints();
@@ -220,6 +248,9 @@ final class DiscoveryRuntime {
                     applyNanos.add(tookNanos);
                     restUntilNanos = NanoClock.now() + Math.min(LONGEST_REST_NANOS, REST_FACTOR * tookNanos);
                 }
+                if (files != null) {
+                    files.save(active.sets());
+                }
                 return active;
             });
             if (node.serving()) {
@@ -227,9 +258,7 @@ final class DiscoveryRuntime {
                 alarms.follow(statuses);
                 departed.sweep(statuses, NanoClock.now());
             }
-            if (files != null) {
-                files.save(now.sets());
-            }
+
         } catch (RuntimeException | VirtualMachineError | LinkageError bug) {
             LOG.error("discovery: cannot apply a change", bug);
         }

@@ -6,6 +6,7 @@ import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.StateMessage;
+import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import java.io.IOException;
@@ -20,9 +21,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class NodeDiscovery implements FeaturePart, UpgradePart {
     private static final StateMessage<StoredSet> STATE = new StateMessage<>("discovery/1", StoredSet.class);
+    private static final StateMessage<ReplacedSets.ReplacedSet> REPLACED =
+            new StateMessage<>("discovery-replaced/1", ReplacedSets.ReplacedSet.class);
 
     private final NodeContext node;
     private @Nullable StaleAlarms alarms;
+    private @Nullable ReplacedSets replaced;
     private volatile @Nullable DiscoveryRuntime runtime;
 
     /** Whether the node had discovery at its start. A reload that adds it must not make all nodes unready. */
@@ -41,8 +45,15 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
     @Override
     public Prepared<Void> prepare(Config next) {
         DiscoveryConfig config = next.find(DiscoveryConfig.class);
+        Map<String, StoredSet> inherited = inherit(config);
         if (config == null) {
-            return Prepared.onCommit(this::remove);
+            return Prepared.onCommit(() -> {
+                DiscoveryRuntime running = runtime;
+                if (running != null) {
+                    running.pools().values().forEach(each -> replaced().add(StoredSet.of(each.set())));
+                }
+                remove();
+            });
         }
         if (runtime != null) {
             return runtime.prepare(next, config, Map.of());
@@ -50,13 +61,34 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
         if (alarms == null) {
             alarms = new StaleAlarms(node.health());
         }
-        Map<String, StoredSet> inherited = new HashMap<>();
-        STATE.take(node.inheritance(), set -> inherited.put(set.pool(), set));
-        DiscoveryRuntime started = new DiscoveryRuntime(node, alarms);
+
+        DiscoveryRuntime started = new DiscoveryRuntime(node, alarms, replaced());
         sinceStart = !node.serving();
         runtime = started;
         Prepared<Void> first = started.prepare(next, config, inherited);
         return new Prepared<>(null, first.commit(), this::remove);
+    }
+
+    /** The predecessor's sets by pool. Those that this process's file has changed are kept for a rollback. */
+    private Map<String, StoredSet> inherit(@Nullable DiscoveryConfig config) {
+        Map<String, StoredSet> inherited = new HashMap<>();
+        REPLACED.take(node.inheritance(), set -> replaced().put(set));
+        STATE.take(node.inheritance(), set -> {
+            inherited.put(set.pool(), set);
+            DiscoveryConfig.PoolDiscovery settings =
+                    config == null ? null : config.pools().get(set.pool());
+            if (settings == null || !settings.source().identity().equals(set.identity())) {
+                replaced().add(set);
+            }
+        });
+        return inherited;
+    }
+
+    private ReplacedSets replaced() {
+        if (replaced == null) {
+            replaced = new ReplacedSets(node.store(), WallClock.source());
+        }
+        return replaced;
     }
 
     private void remove() {
@@ -95,6 +127,11 @@ final class NodeDiscovery implements FeaturePart, UpgradePart {
 
     @Override
     public void offer(TransferSink successor) throws IOException {
+        if (replaced != null) {
+            for (ReplacedSets.ReplacedSet set : replaced.all()) {
+                successor.send(REPLACED.of(set));
+            }
+        }
         DiscoveryRuntime running = runtime;
         if (running != null) {
             for (DiscoveryRuntime.Running each : running.pools().values()) {

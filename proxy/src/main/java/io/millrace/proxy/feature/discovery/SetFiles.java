@@ -39,24 +39,30 @@ final class SetFiles {
     private long dueNanos = NanoClock.now();
 
     SetFiles(StateDirectory state) {
-        this.store = state.files("discovery", MAX_BYTES, StoredFiles.Option.OWN_PROBLEM);
+        this.store = filesIn(state);
+    }
+
+    static StoredFiles filesIn(StateDirectory state) {
+        return state.files("discovery", MAX_BYTES, StoredFiles.Option.OWN_PROBLEM);
     }
 
     private static String fileOf(String pool) {
         return "discovery/" + pool + ".json";
     }
 
-    /** Empty if nothing usable is stored for this pool and source. */
-    List<Instance> read(String pool, String source) {
-        List<Instance> endpoints = store.load(fileOf(pool), content -> {
+    /** Null if nothing usable is stored for this pool. */
+    @Nullable
+    StoredSet read(String pool) {
+        return store.load(fileOf(pool), content -> {
             StoredSet stored = FORMAT.read(content);
-            return source.equals(stored.source()) ? stored.instances() : List.of();
+            // Throws if an endpoint is damaged.
+            stored.instances();
+            return new StoredSet(stored.version(), pool, stored.source(), stored.identity(), stored.endpoints());
         });
-        return endpoints == null ? List.of() : endpoints;
     }
 
-    /** Saves what the predecessor has not written, since the source may be down until the next restart. */
-    void saveInherited(StoredSet set) {
+    /** Saves an inherited or restored set, since the source may be down until the next restart. */
+    void saveInitial(StoredSet set) {
         store.save(fileOf(set.pool()), () -> FORMAT.write(set));
     }
 

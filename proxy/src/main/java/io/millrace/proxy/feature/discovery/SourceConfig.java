@@ -1,9 +1,11 @@
 package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.config.value.Sha256;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +17,22 @@ import org.jspecify.annotations.Nullable;
 sealed interface SourceConfig {
     /** What it looks up, without the server. A stored set is used only for the same text. */
     String describe();
+
+    /** A hash of the settings that decide which endpoints it finds. It is stored, so its form must not change. */
+    default String identity() {
+        String more = "";
+        if (this instanceof OfSrv srv) {
+            more = srv.servers().stream().map(Instance::text).toList() + " " + srv.port();
+        } else if (this instanceof OfConsul consul) {
+            more = consul.server().url() + " " + consul.zoneKey() + " " + consul.port();
+        } else if (this instanceof OfKubernetes kubernetes) {
+            Server server = kubernetes.server();
+            more = (server == null ? "" : server.url()) + " "
+                    + kubernetes.families().name();
+        }
+        return Sha256.hex((describe() + "\n" + more).getBytes(StandardCharsets.UTF_8))
+                .substring(0, 16);
+    }
 
     /** Creates the source, which has its set confirmed at least once in {@code confirmEvery}. */
     EndpointSource open(Duration confirmEvery, RegistryClients clients);

@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints of one pool in the state directory and in an upgrade. The components' names are part of both formats.
+ *
+ * @param identity the {@link SourceConfig#identity}; null from release 0.3.0
  */
 @NullMarked
-record StoredSet(int version, String pool, String source, List<StoredEndpoint> endpoints) {
+record StoredSet(
+        int version, String pool, String source, @Nullable String identity, List<StoredEndpoint> endpoints) {
     static final int VERSION = 1;
     private static final ScalarType<String> ZONE = Scalars.name("a zone");
 
@@ -27,6 +30,7 @@ record StoredSet(int version, String pool, String source, List<StoredEndpoint> e
                 VERSION,
                 set.pool(),
                 set.source(),
+                set.identity(),
                 set.endpoints().stream()
                         .map(each -> new StoredEndpoint(
                                 Instance.text(each.address()),

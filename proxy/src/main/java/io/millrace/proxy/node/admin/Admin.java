@@ -28,6 +28,7 @@ import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.reload.Reloads;
+import io.millrace.proxy.node.reload.RollbackUpgrade;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -201,6 +202,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
     public synchronized Reloads begin(Node steered, Path file, ConfigReader.Valid running) {
         if (reloads == null) {
             reloads = Reloads.of(steered, file, running, next -> reload(next, steered::reload), guardThread);
+            RollbackUpgrade.inherit(reloads, inheritance);
             begin(steered, file);
         }
         return reloads;
@@ -285,6 +287,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     @Override
     public synchronized void offer(TransferSink successor) throws IOException {
+        RollbackUpgrade.offer(reloads, successor);
         if (server != null && door.socket() != null) {
             server.beginUpgrade();
             List<Integer> descriptor = List.of(NioDescriptors.of(door.socket()));

@@ -55,8 +55,6 @@ public final class ClusterReload {
     private @Nullable Future<?> nextLook;
     private @Nullable Rollout seen;
     private long seenNanos;
-    /** What ran before this node's turn; null until then, and after a restart. */
-    private ConfigReader.@Nullable Valid before;
 
     public ClusterReload(Node node, Reloads reloads, ReloadPreview preview, ScheduledExecutorService thread) {
         this.node = node;
@@ -163,7 +161,7 @@ public final class ClusterReload {
     }
 
     private void check(Rollout rollout) {
-        before = null;
+        reloads.beforeRollout(null);
         GuardReport guard = reloads.guardOrNull();
         List<String> problems = guard != null && guard.state() == GuardState.WATCHING
                 ? List.of("an earlier reload is still being watched")
@@ -172,7 +170,8 @@ public final class ClusterReload {
     }
 
     private void reload(Rollout rollout) {
-        before = reloads.running();
+        ConfigReader.Valid before = reloads.running();
+        reloads.beforeRollout(before);
         ReloadResult result = reloads.reloadInTurn(rollout.window());
         if (result.outcome() != Outcome.OK) {
             step(rollout, RolloutStep.FAILED, String.join("; ", result.problems()));
@@ -199,6 +198,7 @@ public final class ClusterReload {
     }
 
     private void undo(Rollout rollout) {
+        ConfigReader.Valid before = reloads.beforeRolloutOrNull();
         ConfigReader.Valid previous = reloads.previousOrNull();
         if (before != null && isActive(before)) {
             step(rollout, RolloutStep.UNDONE, "it was active already");

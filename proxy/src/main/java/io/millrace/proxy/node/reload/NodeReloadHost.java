@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** A running node, as {@link Reloads} uses it. Its timers on the health loop end with the node. */
 @NullMarked
 final class NodeReloadHost implements ReloadHost {
-    /** How long a checkpoint keeps health, sessions, certificates and the state of features. Longer than any guard window. */
-    private static final long KEPT_MINUTES = 15;
 
     private final Node node;
     private final ScheduledExecutorService thread;
@@ -98,7 +96,7 @@ final class NodeReloadHost implements ReloadHost {
                         .toList());
         private final Runnable forgetFailures = history.mark();
         private final Future<?> expiry =
-                healthLoop.schedule(() -> thread.execute(this::forget), KEPT_MINUTES, TimeUnit.MINUTES);
+                healthLoop.schedule(() -> thread.execute(this::forget), RollbackPart.KEPT_MINUTES, TimeUnit.MINUTES);
 
         @Override
         public synchronized void save(Config next) {

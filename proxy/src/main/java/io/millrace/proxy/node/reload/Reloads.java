@@ -77,6 +77,7 @@ public final class Reloads {
     private volatile String undone;
 
     private volatile boolean heldForCluster;
+    private volatile ConfigReader.Valid beforeRollout;
 
     /**
      * @param file null if the configuration has none
@@ -127,6 +128,20 @@ public final class Reloads {
     public ConfigReader.Valid previousOrNull() {
         Previous kept = previous;
         return kept == null ? null : kept.read();
+    }
+
+    /** Called before the first reload. */
+    void inheritPrevious(ConfigReader.Valid read, ReloadHost.Checkpoint checkpoint) {
+        previous = new Previous(read, checkpoint);
+    }
+
+    /** What ran before this node's turn in the last reload of the cluster; null before that turn. */
+    ConfigReader.Valid beforeRolloutOrNull() {
+        return beforeRollout;
+    }
+
+    void beforeRollout(ConfigReader.Valid readOrNull) {
+        beforeRollout = readOrNull;
     }
 
     /** What came of the last reload; null before the first. */

@@ -3,9 +3,13 @@ package io.millrace.proxy.control.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.node.InProcessUpgrade;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.node.reload.Reloads;
+import io.millrace.proxy.node.reload.RollbackUpgrade;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestTransport;
 import io.millrace.proxy.testing.WireResponse;
@@ -13,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A node with its admin listener, as the command line runs them, from a file. */
 public final class AdminNode implements AutoCloseable {
@@ -29,6 +35,28 @@ public final class AdminNode implements AutoCloseable {
         this.admin = Admin.open(read.config());
         this.node = Node.start(read.config());
         this.reloads = admin.begin(node, file, read);
+    }
+
+    private AdminNode(AdminNode old) throws Exception {
+        file = old.file;
+        ConfigReader.Valid read = (ConfigReader.Valid) ConfigReader.readFile(file);
+        List<TransferMessage> offered = new ArrayList<>();
+        RollbackUpgrade.offer(old.reloads, offered::add);
+        Inheritance inheritance = Inheritance.of(offered);
+        admin = Admin.open(read.config(), inheritance);
+        try (InProcessUpgrade upgrade = new InProcessUpgrade(old.node, read.config())) {
+            node = upgrade.successor();
+            reloads = admin.begin(node, file, read);
+            upgrade.pause();
+            upgrade.release();
+        }
+        inheritance.serve();
+        old.close();
+    }
+
+    /** Hands over to a successor that runs the file, and stops. The admin listener gets a new port. */
+    public AdminNode upgrade() throws Exception {
+        return new AdminNode(this);
     }
 
     /** @param text with an admin section, and a node section only as its first line */

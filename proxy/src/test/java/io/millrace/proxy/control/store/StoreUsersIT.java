@@ -2,7 +2,12 @@ package io.millrace.proxy.control.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.client.DeliveryLines;
+import io.millrace.proxy.control.report.DeliveryReport;
 import io.millrace.proxy.feature.capacity.NodeCapacity;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.transfer.UpgradePart;
@@ -13,6 +18,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -236,6 +242,38 @@ class StoreUsersIT {
                 part.release(message -> {});
             }
             assertEverythingIsStored(state);
+        }
+    }
+
+    @Test
+    @ExpectedLog({"^cannot write to ", "cluster"})
+    void aDeliveryNamesThePeerWhoseDiskIsFull(@TempDir Path mountPoint, @TempDir Path other) throws Exception {
+        List<String> peers = List.of("127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next());
+        String config = """
+                node: { name: %s, workers: 1, state-dir: "%s" }
+                admin: { bind: 127.0.0.1:0 }
+                cluster: { bind: %s, peers: %s, overrides: shared }
+                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: web } ]
+                pools: [ { name: web, endpoints: [ 127.0.0.1:9 ] } ]
+                """;
+        String endpoint = "/pools/web/endpoints/127.0.0.1:9";
+        try (SmallDisk disk = new SmallDisk(mountPoint);
+                AdminNode first = AdminNode.start(directory, config.formatted("n1", "state", peers.get(0), peers));
+                AdminNode second = AdminNode.start(other, config.formatted("n2", disk.path(), peers.get(1), peers))) {
+            await(
+                    () -> first.node().decisions().store().shared().confirmations(List.of()),
+                    text -> text.contains("n2=CONFIRMED"));
+            disk.run("head -c 1048576 /dev/zero > filler || true");
+            DeliveryReport full = JsonMappers.SHARED.treeToValue(
+                    ((ObjectNode) first.change(endpoint, "{\"weight\": 2}").get("delivery")).put("scope", "CLUSTER"),
+                    DeliveryReport.class);
+            assertThat(DeliveryLines.of(full, "").toString()).contains("not stored by n2: ", "No space left on device");
+            assertThat(second.json(endpoint).get("weight").asInt()).isEqualTo(2);
+
+            disk.run("rm filler");
+            JsonNode delivery = first.change(endpoint, "{\"weight\": 3}").get("delivery");
+            assertThat(delivery.get("confirmed")).hasSize(2);
+            assertThat(delivery.has("notStored")).isFalse();
         }
     }
 

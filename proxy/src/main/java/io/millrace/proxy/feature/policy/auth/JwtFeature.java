@@ -4,6 +4,7 @@ import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.net.loop.NanoClock;
 import org.jspecify.annotations.NullMarked;
 
 /** The node's side of {@code auth.jwt}: the keys, the token cache and their threads. */
@@ -12,7 +13,7 @@ public final class JwtFeature implements Feature {
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new JwtPart(node.inheritance(), node.http());
+        return new JwtPart(node, NanoClock::now);
     }
 
     @Override

@@ -1,44 +1,56 @@
 package io.millrace.proxy.feature.policy.auth;
 
 import io.micrometer.core.instrument.Tags;
-import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.control.StateMessage;
-import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what the routes with {@code auth.jwt} share, while there are any. Keys and cached tokens survive a reload, and keys an upgrade too.
+ * Runs what the routes with {@code auth.jwt} share, while there are any. Keys and cached tokens survive a reload.
+ * The {@link KeyArchive} keeps downloads for longer.
  *
  * <p>Threading: the thread that applies a configuration; any thread counts and reads metrics.
  */
 @NullMarked
-final class JwtPart implements FeaturePart, UpgradePart {
+final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
     private static final StateMessage<WatchedKeys.Download> DOWNLOAD =
             new StateMessage<>("jwt-keys/1", WatchedKeys.Download.class);
+    private static final StateMessage<KeyArchive.StoredKeys> ARCHIVED =
+            new StateMessage<>("jwt-archive/1", KeyArchive.StoredKeys.class);
     private static final long MAX_CACHE_BYTES = 64L << 20;
+
+    /** How long the source has to withdraw restored keys before they are used. */
+    private static final long FIRST_READ_SECONDS = 3;
+
+    /** Limited, because the other routes must serve, and the provider may be behind one of them. */
+    private static final long MAX_UNREADY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record KeysMetrics(String label) {}
 
@@ -46,15 +58,24 @@ final class JwtPart implements FeaturePart, UpgradePart {
     private final Map<KeySource, WatchedKeys> watched = new ConcurrentHashMap<>();
 
     private final Map<TokenRefusal, LongAdder> refusals = new ConcurrentHashMap<>();
-    private final Inheritance inheritance;
-    private final OutgoingHttp http;
+    private final NodeContext node;
+    private final LongSupplier clock;
+    private @Nullable KeyArchive archive;
+
+    /** During a rollback, the last reader of each key file; else empty. */
+    private volatile Map<String, WatchedKeys> returning = Map.of();
+
+    /** Those that the node started with. A reload or an upgrade must not make it unready. */
+    private volatile Set<KeySource> sinceStart = Set.of();
+
+    private volatile long startedNanos;
     private Set<KeySource> active = Set.of();
     private @Nullable ExecutorService threads;
     private @Nullable TokenChecks checks;
 
-    JwtPart(Inheritance inheritance, OutgoingHttp http) {
-        this.http = http;
-        this.inheritance = inheritance;
+    JwtPart(NodeContext node, LongSupplier clock) {
+        this.node = node;
+        this.clock = clock;
     }
 
     @Override
@@ -71,22 +92,117 @@ final class JwtPart implements FeaturePart, UpgradePart {
             threads = OnDemandThread.pool("millrace-jwt", PasswordChecks.COMPUTING_THREADS, TokenChecks.MAX_PENDING);
             checks = new TokenChecks(threads, WallClock.source(), Math.min(MAX_CACHE_BYTES, runtime.maxMemory() / 16));
         }
-        for (KeySource source : sources) {
-            if (!watched.containsKey(source)) {
-                WatchedKeys earlier = named(source.location().label())
-                        .min(Comparator.comparing((WatchedKeys other) ->
-                                        !other.source().location().equals(source.location()))
-                                .thenComparingDouble(WatchedKeys::ageSeconds))
-                        .orElse(null);
-                watched.put(source, new WatchedKeys(source, earlier, http, NanoClock::now));
-            }
-        }
-        DOWNLOAD.take(inheritance, download -> watched.values().forEach(keys -> keys.inherit(download)));
+        List<WatchedKeys> added = sources.stream()
+                .filter(source -> !watched.containsKey(source))
+                .map(this::create)
+                .toList();
+        added.forEach(keys -> watched.put(keys.source(), keys));
+        inherit();
+        List<WatchedKeys> restored = added.stream().filter(this::restore).toList();
+        restored.forEach(WatchedKeys::refresh);
+        CompletableFuture.allOf(restored.stream().map(WatchedKeys::pendingRead).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, FIRST_READ_SECONDS, TimeUnit.SECONDS)
+                .join();
         Runnable commit = () -> {
             keepOnly(sources);
-            watched.values().forEach(WatchedKeys::refresh);
+            watched.values().stream().filter(keys -> !restored.contains(keys)).forEach(WatchedKeys::refresh);
+            if (archive != null) {
+                archive.prune(sources.stream().map(KeySource::url).filter(Objects::nonNull));
+            }
         };
         return new Prepared<>(null, commit, () -> keepOnly(active));
+    }
+
+    private WatchedKeys create(KeySource source) {
+        WatchedKeys earlier = named(source.location().label())
+                .min(Comparator.comparing((WatchedKeys other) ->
+                                !other.source().location().equals(source.location()))
+                        .thenComparingDouble(WatchedKeys::ageSeconds))
+                .orElse(null);
+        return new WatchedKeys(
+                source, earlier, node.http(), clock, download -> archive().add(download, source.trusted()));
+    }
+
+    private synchronized KeyArchive archive() {
+        if (archive == null) {
+            archive = new KeyArchive(node.store(), WallClock.source());
+        }
+        return archive;
+    }
+
+    private void inherit() {
+        List<KeyArchive.StoredKeys> archived = new ArrayList<>();
+        ARCHIVED.take(node.inheritance(), archived::add);
+        archived.forEach(stored -> archive().put(stored));
+        DOWNLOAD.take(
+                node.inheritance(),
+                download -> watched.forEach((source, keys) -> {
+                    keys.inherit(download);
+                    // Release 0.3.0 has no archive.
+                    if (archived.isEmpty() && download.url().equals(source.url())) {
+                        archive().add(download, source.trusted());
+                    }
+                }));
+    }
+
+    /** Gives a new reader the keys that its source last had. Returns whether there were any. */
+    private boolean restore(WatchedKeys keys) {
+        KeySource source = keys.source();
+        String url = source.url();
+        if (url == null) {
+            WatchedKeys last = returning.get(source.location().label());
+            if (last != null) {
+                keys.continueFrom(last);
+            }
+            return last != null;
+        }
+        WatchedKeys.Download stored = keys.lastDownload() == null ? archive().find(url, source.trusted()) : null;
+        if (stored != null) {
+            keys.inherit(stored);
+        }
+        return stored != null;
+    }
+
+    @Override
+    public RollbackPart.Saved checkpoint() {
+        return new RollbackPart.Saved() {
+            private final Map<String, WatchedKeys> readers = new HashMap<>();
+
+            @Override
+            public void beforeReload(Config next) {
+                noteReaders();
+            }
+
+            @Override
+            public void beforeRollback() {
+                noteReaders();
+                returning = readers;
+            }
+
+            @Override
+            public void afterRollback(boolean applied) {
+                returning = Map.of();
+            }
+
+            private void noteReaders() {
+                watched.forEach((source, keys) -> readers.put(source.location().label(), keys));
+            }
+        };
+    }
+
+    @Override
+    public void onStarted() {
+        startedNanos = clock.getAsLong();
+        sinceStart = node.inheritance().waiting() ? Set.of() : active;
+    }
+
+    @Override
+    public @Nullable String unreadyReason() {
+        boolean waiting = clock.getAsLong() - startedNanos < MAX_UNREADY_NANOS
+                && sinceStart.stream()
+                        .map(watched::get)
+                        .anyMatch(keys -> keys != null && keys.source().url() != null && keys.lastDownload() == null);
+        return waiting ? "jwt: the keys have not been downloaded yet" : null;
     }
 
     private void keepOnly(Set<KeySource> sources) {
@@ -106,6 +222,11 @@ final class JwtPart implements FeaturePart, UpgradePart {
 
     @Override
     public void offer(TransferSink successor) throws IOException {
+        if (archive != null) {
+            for (KeyArchive.StoredKeys stored : archive.all()) {
+                successor.send(ARCHIVED.of(stored));
+            }
+        }
         for (WatchedKeys keys : watched.values()) {
             WatchedKeys.Download download = keys.lastDownload();
             if (download != null) {

@@ -37,6 +37,10 @@ final class KeySet {
         return fingerprints.contains(fingerprint);
     }
 
+    boolean containsAll(KeySet other) {
+        return fingerprints.containsAll(other.fingerprints);
+    }
+
     boolean hasId(String id) {
         return keys.stream().anyMatch(key -> id.equals(key.id()));
     }

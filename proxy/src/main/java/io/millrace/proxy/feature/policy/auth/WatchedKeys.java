@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class WatchedKeys implements AutoCloseable {
     private final LongSupplier clock;
     private final LongAdder failures;
     private final OutgoingHttp http;
+    private final Consumer<Download> onDownload;
     private final ScheduledExecutorService reader = OnDemandThread.named("millrace-jwt-keys");
 
     private volatile KeySet keys;
@@ -59,7 +61,13 @@ final class WatchedKeys implements AutoCloseable {
     private boolean warned;
 
     /** @param earlier one for the same file or URL with other settings, whose keys and counts this one continues */
-    WatchedKeys(KeySource source, @Nullable WatchedKeys earlier, OutgoingHttp http, LongSupplier clock) {
+    WatchedKeys(
+            KeySource source,
+            @Nullable WatchedKeys earlier,
+            OutgoingHttp http,
+            LongSupplier clock,
+            Consumer<Download> onDownload) {
+        this.onDownload = onDownload;
         this.http = http;
         this.source = source;
         this.clock = clock;
@@ -108,7 +116,7 @@ final class WatchedKeys implements AutoCloseable {
                 : null;
     }
 
-    /** Starts with the predecessor's download if it is from this URL. Call it before the first {@link #refresh}. */
+    /** Starts with an earlier download if it is from this URL. Call it before the first {@link #refresh}. */
     void inherit(Download download) {
         if (source.location() instanceof KeyLocation.Url url
                 && url.uri().toString().equals(download.url())) {
@@ -116,6 +124,17 @@ final class WatchedKeys implements AutoCloseable {
             jwks = download.jwks();
             confirmedNanos = clock.getAsLong() - (long) (download.ageSeconds() * 1e9);
         }
+    }
+
+    /** Starts with what was last read from the same file, instead of the keys that an old configuration has. */
+    void continueFrom(WatchedKeys earlier) {
+        keys = earlier.keys;
+        confirmedNanos = earlier.confirmedNanos;
+    }
+
+    /** Completes when no read is under way. */
+    synchronized CompletableFuture<Void> pendingRead() {
+        return running == null ? CompletableFuture.completedFuture(null) : running;
     }
 
     /** Reads the keys now, unless a read is under way, and from then on periodically. */
@@ -176,6 +195,7 @@ final class WatchedKeys implements AutoCloseable {
             String text = response.text();
             KeySet read = KeyParser.published(text);
             jwks = text;
+            onDownload.accept(new Download(url.toString(), text, 0));
             return read;
         }
     }

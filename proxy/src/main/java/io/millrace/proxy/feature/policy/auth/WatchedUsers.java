@@ -34,7 +34,8 @@ final class WatchedUsers {
 
     WatchedUsers(UsersFile loaded) {
         users = loaded;
-        checkedNanos = NanoClock.now() - CHECK_AFTER_NANOS;
+        // The first request waits for a check: after a rollback or a change of endpoints, these users may be old.
+        checkedNanos = NanoClock.now() - 2 * STALE_AFTER_NANOS;
     }
 
     UsersFile current() {

@@ -4,8 +4,11 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,9 +22,13 @@ final class BucketTable<B> {
 
     private final Cache<Key, B> buckets;
     private final Function<Key, B> create;
+    private final Function<B, AtomicLong> fullAt;
+    private final Ticker clock;
 
     /** @param refillNanos after which an unused bucket is full */
-    BucketTable(int maxKeys, long refillNanos, Ticker clock, LongFunction<B> create) {
+    BucketTable(int maxKeys, long refillNanos, Ticker clock, LongFunction<B> create, Function<B, AtomicLong> fullAt) {
+        this.fullAt = fullAt;
+        this.clock = clock;
         this.create = key -> create.apply(key.number);
         buckets = Caffeine.newBuilder()
                 .maximumSize(maxKeys)
@@ -35,6 +42,32 @@ final class BucketTable<B> {
     B get(int kind, long key) {
         B bucket = buckets.getIfPresent(LOOKUP.get().set(kind, key));
         return bucket != null ? bucket : buckets.get(new Key().set(kind, key), create);
+    }
+
+    /** A bucket that is not full, in an upgrade message. Both processes read the same monotonic clock. */
+    record UsedBucket(int kind, long key, long fullAtNanos) {}
+
+    Stream<UsedBucket> used() {
+        return usedOf(buckets.asMap());
+    }
+
+    Stream<UsedBucket> lastUsed(int most) {
+        return usedOf(buckets.policy().expireAfterAccess().orElseThrow().youngest(most));
+    }
+
+    private Stream<UsedBucket> usedOf(Map<Key, B> some) {
+        long nowNanos = clock.read();
+        return some.entrySet().stream()
+                .map(each -> new UsedBucket(
+                        each.getKey().kind,
+                        each.getKey().number,
+                        fullAt.apply(each.getValue()).get()))
+                .filter(bucket -> bucket.fullAtNanos() - nowNanos > 0);
+    }
+
+    /** Keeps the emptier of the two buckets, so a repetition changes nothing. */
+    void merge(UsedBucket other) {
+        fullAt.apply(get(other.kind(), other.key())).updateAndGet(own -> own + Math.max(0, other.fullAtNanos() - own));
     }
 
     long size() {

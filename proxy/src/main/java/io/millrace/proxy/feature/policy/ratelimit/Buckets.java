@@ -12,4 +12,7 @@ interface Buckets {
      * @return 0 if there was one, else the nanoseconds until the next
      */
     long take(int kind, long key);
+
+    /** Its buckets, for an upgrade. */
+    BucketTable<?> table();
 }

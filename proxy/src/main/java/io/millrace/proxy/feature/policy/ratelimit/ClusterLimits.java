@@ -3,14 +3,10 @@ package io.millrace.proxy.feature.policy.ratelimit;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.session.HashSecret;
-import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.policy.Policies;
-import io.millrace.proxy.config.policy.PolicyConfig;
-import io.millrace.proxy.control.FeaturePart;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the thread that applies a configuration.
  */
 @NullMarked
-final class ClusterLimits implements FeaturePart {
+final class ClusterLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLimits.class);
 
     private final NodeReports reports;
@@ -43,9 +39,6 @@ final class ClusterLimits implements FeaturePart {
     private boolean loggedAlone;
     private volatile Map<Long, SharedBuckets> active = Map.of();
 
-    /** Those that plans are compiled with: the active ones, except during a reload. */
-    private Map<Long, SharedBuckets> prepared = Map.of();
-
     /** {@code secret} is null on a node without a cluster. */
     ClusterLimits(
             NodeReports reports, Supplier<@Nullable HashSecret> secret, ScheduledExecutorService thread, Ticker clock) {
@@ -56,46 +49,18 @@ final class ClusterLimits implements FeaturePart {
         lastRoundNanos = clock.read();
     }
 
-    /** The buckets of a limit of the prepared configuration; null if this node counts it alone. */
+    /** New buckets for a limit; null if this node counts it alone. */
     @Nullable
-    SharedBuckets find(String listener, @Nullable RouteConfig route, RateLimitConfig config) {
-        return exchange == null ? null : prepared.get(id(exchange, listener, route, config));
+    SharedBuckets create(String listener, @Nullable RouteConfig route, RateLimitConfig config) {
+        DemandExchange with = config.scope() == RateLimitConfig.Scope.CLUSTER ? exchange() : null;
+        return with == null ? null : new SharedBuckets(id(with, listener, route, config), config, with, clock);
     }
 
     /** Nodes share a limit if it has the same settings, on the same route of a listener with the same name. */
     private static long id(
             DemandExchange exchange, String listener, @Nullable RouteConfig route, RateLimitConfig config) {
-        Object place = route == null ? "" : Objects.requireNonNullElse(route.name(), route.match());
-        byte[] text = (listener + "\n" + place + "\n" + config.identity()).getBytes(StandardCharsets.UTF_8);
+        byte[] text = config.identityAt(listener, route).getBytes(StandardCharsets.UTF_8);
         return exchange.keyedHash().hash64(text, 0, text.length);
-    }
-
-    @Override
-    public Prepared<Void> prepare(Config next) {
-        Map<Long, SharedBuckets> limits = new HashMap<>();
-        for (ListenerConfig listener : next.listeners()) {
-            add(listener.name(), null, listener.policies(), limits);
-            listener.routes().forEach(route -> add(listener.name(), route, route.policies(), limits));
-        }
-        prepared = limits;
-        return new Prepared<>(null, () -> commit(limits), () -> prepared = active);
-    }
-
-    private void add(String listener, @Nullable RouteConfig route, Policies policies, Map<Long, SharedBuckets> limits) {
-        for (PolicyConfig policy : policies.all()) {
-            if (policy instanceof RateLimitConfig config && config.scope() == RateLimitConfig.Scope.CLUSTER) {
-                DemandExchange with = exchange();
-                if (with != null) {
-                    long id = id(with, listener, route, config);
-                    SharedBuckets kept = active.get(id);
-                    limits.put(
-                            id,
-                            kept != null && kept.config.equals(config)
-                                    ? kept
-                                    : new SharedBuckets(id, config, with, clock));
-                }
-            }
-        }
     }
 
     private @Nullable DemandExchange exchange() {
@@ -110,7 +75,14 @@ final class ClusterLimits implements FeaturePart {
         return exchange;
     }
 
-    private void commit(Map<Long, SharedBuckets> limits) {
+    /** From now on, exchanges the counts of the shared ones among these. */
+    void activate(Collection<Buckets> all) {
+        Map<Long, SharedBuckets> limits = new HashMap<>();
+        for (Buckets each : all) {
+            if (each instanceof SharedBuckets shared) {
+                limits.put(shared.id, shared);
+            }
+        }
         active = limits;
         if (rounds == null && !limits.isEmpty()) {
             rounds = thread.scheduleAtFixedRate(this::round, 0, DemandExchange.ROUND_NANOS, TimeUnit.NANOSECONDS);
@@ -135,8 +107,7 @@ final class ClusterLimits implements FeaturePart {
         }
     }
 
-    @Override
-    public void close() {
+    void close() {
         OnDemandThread.finish(thread);
     }
 }

@@ -1,10 +1,12 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import io.millrace.proxy.traffic.policy.LimitKey.By;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,12 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
     String identity() {
         return by + " " + (by == By.HEADER && name != null ? name.toLowerCase(Locale.ROOT) : name) + " "
                 + intervalNanos() + " " + burst;
+    }
+
+    /** The same with the limit's place. {@code route} is null for the listener's own limit. */
+    String identityAt(String listener, @Nullable RouteConfig route) {
+        Object place = route == null ? "" : Objects.requireNonNullElse(route.name(), route.match());
+        return listener + "\n" + place + "\n" + identity();
     }
 
     @Override

@@ -110,23 +110,18 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
 
     @Override
     public void compile(RateLimitConfig config, PolicyContext context, PlanBuilder plan) {
-        Buckets buckets = config.scope() == Scope.CLUSTER
-                ? context.part(ClusterLimits.class).find(context.listener(), context.route(), config)
-                : null;
-        if (buckets == null) {
-            buckets = context.scope()
-                    .keep(List.of(context.owner(), config), TokenBuckets.class, () -> new TokenBuckets(config));
-        }
+        Buckets buckets = context.part(RateLimits.class).find(context.listener(), context.route(), config);
         plan.filterRequests(new RateLimiter(config, buckets, context.scope()));
     }
 
     @Override
     public FeaturePart start(NodeContext node) {
-        return new ClusterLimits(
+        ClusterLimits cluster = new ClusterLimits(
                 node.decisions().store().shared().reports(),
                 node::clusterSecret,
                 OnDemandThread.named("millrace-rate-limits"),
                 NanoClock::now);
+        return new RateLimits(cluster, node.health().wire().loop());
     }
 
     @Override

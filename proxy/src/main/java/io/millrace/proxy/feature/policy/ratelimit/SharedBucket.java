@@ -57,6 +57,10 @@ final class SharedBucket {
         fullAtNanos = new AtomicLong(quotaUntilNanos);
     }
 
+    AtomicLong fullAtNanos() {
+        return fullAtNanos;
+    }
+
     /** Returns 0 if there was a token, else the nanoseconds until the next. */
     long take() {
         long waitNanos = admitted.get() >= quota && quotaUntilNanos - limit.clock.read() > 0

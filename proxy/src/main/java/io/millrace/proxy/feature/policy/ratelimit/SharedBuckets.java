@@ -16,8 +16,6 @@ final class SharedBuckets implements Buckets {
     /** The same on all nodes that have this limit. */
     final long id;
 
-    final RateLimitConfig config;
-
     final long intervalNanos;
     final long burstNanos;
     /** The furthest that a bucket can be from full. */
@@ -30,13 +28,18 @@ final class SharedBuckets implements Buckets {
 
     SharedBuckets(long id, RateLimitConfig config, DemandExchange exchange, Ticker clock) {
         this.id = id;
-        this.config = config;
+
         this.exchange = exchange;
         this.clock = clock;
         intervalNanos = config.intervalNanos();
         burstNanos = Math.max(MIN_BURST_NANOS, intervalNanos * config.burst());
         maxMissingNanos = MAX_BURSTS_OWED * (burstNanos + MIN_BURST_NANOS);
-        buckets = new BucketTable<>(config.maxKeys(), maxMissingNanos, clock, hash -> new SharedBucket(this, hash));
+        buckets = new BucketTable<>(
+                config.maxKeys(),
+                maxMissingNanos,
+                clock,
+                hash -> new SharedBucket(this, hash),
+                SharedBucket::fullAtNanos);
     }
 
     @Override
@@ -50,6 +53,11 @@ final class SharedBuckets implements Buckets {
 
     SharedBucket bucket(long hash) {
         return buckets.get(0, hash);
+    }
+
+    @Override
+    public BucketTable<?> table() {
+        return buckets;
     }
 
     long size() {

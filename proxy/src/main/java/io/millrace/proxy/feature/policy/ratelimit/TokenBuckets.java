@@ -26,7 +26,8 @@ final class TokenBuckets implements Buckets {
         this.clock = clock;
         intervalNanos = config.intervalNanos();
         burstNanos = intervalNanos * config.burst();
-        buckets = new BucketTable<>(config.maxKeys(), burstNanos, clock, unseen -> new AtomicLong(clock.read()));
+        buckets = new BucketTable<>(
+                config.maxKeys(), burstNanos, clock, unseen -> new AtomicLong(clock.read()), bucket -> bucket);
     }
 
     @Override
@@ -48,6 +49,11 @@ final class TokenBuckets implements Buckets {
                 return 0;
             }
         }
+    }
+
+    @Override
+    public BucketTable<?> table() {
+        return buckets;
     }
 
     long size() {

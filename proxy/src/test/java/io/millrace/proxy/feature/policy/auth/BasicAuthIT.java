@@ -120,4 +120,16 @@ final class BasicAuthIT {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** A rollback and a change of endpoints both compile a configuration that was read earlier. */
+    @Test
+    void anEarlierConfigurationDoesNotBringBackARemovedUser() throws Exception {
+        writeUser("bob", "other");
+        node.node().reload(node.node().inForce().config());
+
+        assertThat(EachVersion.HTTP_1
+                        .get(node, "/", AUTHORIZATION, basic("ann:sé:cret"))
+                        .status())
+                .isEqualTo(401);
+    }
 }

@@ -456,7 +456,7 @@ final class JwtAuthIT {
 
     private String failureOfADownload() {
         KeySource source = new KeySource(new KeyLocation.Url(URI.create(url())), List.of(), Duration.ofHours(1));
-        try (WatchedKeys keys = new WatchedKeys(source, null, new OutgoingHttp(), System::nanoTime)) {
+        try (WatchedKeys keys = new WatchedKeys(source, null, new OutgoingHttp(), System::nanoTime, download -> {})) {
             keys.demand(KeySet.EMPTY).orTimeout(30, TimeUnit.SECONDS).join();
             return keys.report().failure();
         }

@@ -57,7 +57,11 @@ final class TokenChecksTest {
         Path file = directory.resolve("keys");
         KeyLocation location = new KeyLocation.File(file, KeyParser.file(file));
         keys = new WatchedKeys(
-                new KeySource(location, List.of(), Duration.ofHours(1)), null, new OutgoingHttp(), nanos::get);
+                new KeySource(location, List.of(), Duration.ofHours(1)),
+                null,
+                new OutgoingHttp(),
+                nanos::get,
+                download -> {});
     }
 
     private static TokenBytes bytes(String token) {

@@ -7,6 +7,7 @@ import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** The cluster limits of one simulated node, for the rate limit of its first listener. */
@@ -15,10 +16,11 @@ public final class SimulatedLimits {
 
     public SimulatedLimits(Config config, NodeReports reports, ScheduledExecutorService thread, Clocks clocks) {
         ClusterLimits limits = new ClusterLimits(reports, () -> HashSecret.of("site", 1), thread, clocks::nowNanos);
-        limits.prepare(config).commit().run();
+
         ListenerConfig listener = config.listeners().get(0);
-        buckets = limits.find(listener.name(), null, (RateLimitConfig)
+        buckets = limits.create(listener.name(), null, (RateLimitConfig)
                 listener.policies().all().iterator().next());
+        limits.activate(List.of(buckets));
     }
 
     /** Sends a request, and returns whether it was admitted. */
