@@ -2,7 +2,7 @@ package io.millrace.proxy.control.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.config.OverrideScope;
-import io.millrace.proxy.control.client.Harmless;
+import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.control.decision.Delivery;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ public record DeliveryReport(
             }
         });
         List<UnstoredNode> notStored = delivery.peerStoreProblems().entrySet().stream()
-                .map(peer -> new UnstoredNode(peer.getKey(), Harmless.line(peer.getValue())))
+                .map(peer -> new UnstoredNode(peer.getKey(), Refused.printable(peer.getValue())))
                 .toList();
         return new DeliveryReport(
                 delivery.scope(),
