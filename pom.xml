@@ -98,7 +98,7 @@
     <!-- Each of these tags is a part of .ci/release; .ci/test-tags reads the two lines. A subject runs as the lab does. -->
     <test.subjectTags>acme | admin | cache | cluster | config | discovery | drills | ha | http3 | import | manual | overload | process | traffic</test.subjectTags>
     <!-- These need other settings, and have a profile of the same name. -->
-    <test.profileTags>soak | recovery | upgrade | conformance | packages | benchmarks</test.profileTags>
+    <test.profileTags>site | soak | recovery | upgrade | conformance | packages | benchmarks</test.profileTags>
     <test.releaseTags>${test.subjectTags} | ${test.profileTags}</test.releaseTags>
     <!-- A JUnit tag expression. -->
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
@@ -632,6 +632,15 @@
         <test.phase>integration-test</test.phase>
         <test.forks>1</test.forks>
         <test.proxyForks>1</test.proxyForks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Seeds of the site test, for as long as millrace.test.seeds asks. -->
+      <id>site</id>
+      <properties>
+        <test.scope>site</test.scope>
+        <test.phase>integration-test</test.phase>
+        <test.mostSeconds>43200</test.mostSeconds>
       </properties>
     </profile>
     <profile>

@@ -35,6 +35,7 @@ import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
@@ -107,6 +108,15 @@ public final class Http3Client implements AutoCloseable {
                 .connect(node)
                 .sync()
                 .channel();
+        socket.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
+                // QUIC retransmits until the node is back or the client gives up.
+                if (!(cause instanceof PortUnreachableException)) {
+                    failed.fireExceptionCaught(cause);
+                }
+            }
+        });
         ChannelHandler control = new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext unused, Object frame) {

@@ -134,7 +134,7 @@ class StoreUsersIT {
     @Test
     @ExpectedLog("^cannot write to .*: (Read-only file system|No space left on device)")
     void aReadOnlyAndThenFullDiskIsReportedUntilItIsBack(@TempDir Path mountPoint) throws Exception {
-        try (SmallDisk disk = new SmallDisk(mountPoint)) {
+        try (SmallDisk disk = new SmallDisk(mountPoint, 1)) {
             disk.run("head -c 1048576 /dev/zero > filler && mount -o remount,bind,ro .");
             try (AdminNode node = start(disk.path())) {
                 changeEverything(node);
@@ -207,7 +207,7 @@ class StoreUsersIT {
             value = {Transport.NIO, Transport.IO_URING},
             because = "only epoll hands over its sockets")
     void aSuccessorWritesWhatItsPredecessorCouldNot(@TempDir Path mountPoint) throws Exception {
-        try (SmallDisk disk = new SmallDisk(mountPoint)) {
+        try (SmallDisk disk = new SmallDisk(mountPoint, 1)) {
             disk.run("head -c 1048576 /dev/zero > filler");
             try (AdminNode old = start(disk.path())) {
                 changeEverything(old);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -33,7 +34,7 @@ import javax.net.ssl.TrustManagerFactory;
  * <p>Each start has a new root and no accounts. Pebble rejects some valid nonces and reuses some authorizations, at
  * random.
  */
-final class Pebble implements AutoCloseable {
+public final class Pebble implements AutoCloseable {
     /** Where the names of the zone point to, and its delegations. */
     static final String SITE = "127.0.0.10";
 
@@ -85,7 +86,8 @@ final class Pebble implements AutoCloseable {
     private final ChildProcess process;
     private final TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
 
-    Pebble(Path directory, int validitySeconds, boolean requiresBinding) throws IOException, GeneralSecurityException {
+    public Pebble(Path directory, int validitySeconds, boolean requiresBinding)
+            throws IOException, GeneralSecurityException {
         assertThat(NetworkInterface.networkInterfaces())
                 .as("a network without a route to a public CA")
                 .allMatch(each -> each.getName().equals("lo"));
@@ -142,12 +144,19 @@ final class Pebble implements AutoCloseable {
      */
     SSLSocket connect(String address, String name, KeyManager... clientKeys)
             throws IOException, GeneralSecurityException {
+        return connect(address, name, List.of(), clientKeys);
+    }
+
+    /** The same, offering {@code protocols} by ALPN. */
+    public SSLSocket connect(String address, String name, List<String> protocols, KeyManager... clientKeys)
+            throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(clientKeys, trust.getTrustManagers(), null);
         SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(new Socket(address, 443), name, 443, true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        parameters.setApplicationProtocols(protocols.toArray(String[]::new));
         socket.setSSLParameters(parameters);
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A Consul server that keeps its data on disk, with the HTTP API on port 8500 and DNS on port 8600. */
-final class ConsulAgent implements ServiceRegistry, AutoCloseable {
+public final class ConsulAgent implements ServiceRegistry, AutoCloseable {
     private static final String SERVICE = """
             { "ID": "%s", "Name": "shop", "Address": "%1$s", "Port": %d, "Meta": { "zone": "%s" },
               "Check": { "TTL": "1h", "Status": "%s" } }
@@ -17,7 +17,7 @@ final class ConsulAgent implements ServiceRegistry, AutoCloseable {
     private final Path directory;
     private ChildProcess process;
 
-    ConsulAgent(Path directory) throws IOException {
+    public ConsulAgent(Path directory) throws IOException {
         this.directory = directory;
         start();
     }
@@ -38,11 +38,15 @@ final class ConsulAgent implements ServiceRegistry, AutoCloseable {
             case NOT_READY -> register(instance.host(), instance.zone(), "critical");
             case TERMINATING ->
                 api.call("PUT", "/v1/agent/service/maintenance/" + instance.host() + "?enable=true", "");
-            case REMOVED -> api.call("PUT", "/v1/agent/service/deregister/" + instance.host(), "");
+            case REMOVED -> deregister(instance.host());
         }
     }
 
-    void register(String host, String zone, String status) {
+    public void deregister(String host) {
+        api.call("PUT", "/v1/agent/service/deregister/" + host, "");
+    }
+
+    public void register(String host, String zone, String status) {
         api.call("PUT", "/v1/agent/service/register", SERVICE.formatted(host, ServiceInstance.PORT, zone, status));
         // Registering again leaves the status of the check as it is.
         api.call("PUT", "/v1/agent/check/update/service:" + host, "{ \"Status\": \"" + status + "\" }");

@@ -24,13 +24,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** A key that signs tokens with the JDK alone, so that tests do not depend on the library that verifies them. */
-record TestSigner(String algorithm, String id, KeyPair pair) {
+public record TestSigner(String algorithm, String id, KeyPair pair) {
     static final String SECRET = "0123456789abcdef".repeat(4);
     static final long FAR_FUTURE = 4_000_000_000L;
 
     private static final KeyPair RSA = generate("RSA", 2048);
 
-    static TestSigner of(String algorithm, String id) {
+    public static TestSigner of(String algorithm, String id) {
         int bits = algorithm.equals("ES512") ? 521 : algorithm.equals("ES384") ? 384 : 256;
         KeyPair pair = switch (algorithm.substring(0, 2)) {
             case "ES" -> generate("EC", bits);
@@ -51,11 +51,11 @@ record TestSigner(String algorithm, String id, KeyPair pair) {
     }
 
     /** The JSON of a valid token, with further members. Single quotes stand for double ones. */
-    static String claims(String more) {
+    public static String claims(String more) {
         return "{'iss':'me','aud':'shop','exp':" + FAR_FUTURE + (more.isEmpty() ? "" : "," + more) + "}";
     }
 
-    static String jwks(TestSigner... signers) {
+    public static String jwks(TestSigner... signers) {
         return Stream.of(signers).map(TestSigner::jwk).collect(Collectors.joining(",", "{\"keys\":[", "]}"));
     }
 
@@ -88,7 +88,7 @@ record TestSigner(String algorithm, String id, KeyPair pair) {
                 + "\n-----END PUBLIC KEY-----\n";
     }
 
-    String token(String claims) {
+    public String token(String claims) {
         return token("{'alg':'" + algorithm + "','kid':'" + id + "'}", claims);
     }
 

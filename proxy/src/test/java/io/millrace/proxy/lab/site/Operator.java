@@ -1,0 +1,125 @@
+package io.millrace.proxy.lab.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.control.store.SmallDisk;
+import io.millrace.proxy.lab.Shell;
+import io.millrace.proxy.testing.Pace;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Carries out events, and records how long they lasted. A node gets one command at a time. */
+record Operator(Site site, History history) {
+    void run(Event event) throws Exception {
+        switch (event.kind()) {
+            case DEAD, SLOW, FAILING -> hold(event, () -> site.outages.begin(event), () -> site.outages.end(event));
+            case DEREGISTERED ->
+                hold(event, () -> site.deregister(event.target()), () -> site.register(event.target()));
+            case DRILL -> drill(event);
+            case FULL_DISK -> {
+                SmallDisk disk = site.node(event.target()).disk;
+                hold(event, () -> disk.run("! cat /dev/zero >filler 2>/dev/null"), () -> disk.run("rm filler"));
+            }
+            case NEW_HEADERS, WRONG_PORT, WRONG_KEYS, WRONG_AUDIENCE, GUARDED_WRONG_PORT ->
+                reloadAndRollBack(event, site.node(event.target()));
+            default -> command(event, site.node(event.target()));
+        }
+    }
+
+    private void hold(Event event, History.Step begin, History.Step end) throws Exception {
+        history.during(event.kind(), event.targets(), () -> {
+            begin.run();
+            pause(event);
+            end.run();
+        });
+    }
+
+    private static void pause(Event event) {
+        Pace.pause(Duration.ofMillis(event.lengthMillis()));
+    }
+
+    private void command(Event event, SiteNode node) throws Exception {
+        synchronized (node) {
+            boolean stops = event.kind() == Kind.RESTART || event.kind() == Kind.KILL;
+            history.during(stops ? Kind.DOWN : event.kind(), event.targets(), () -> {
+                switch (event.kind()) {
+                    case RENEWAL ->
+                        node.post("/certificates/renew", "{\"name\":\"" + SiteConfig.HOST + "\"}", 200, 202);
+                    case GOOD_RELOAD -> {
+                        node.writeNextRevision();
+                        node.post("/reload", "{}", 200);
+                    }
+                    case INVALID_RELOAD -> {
+                        node.write(event.kind());
+                        node.post("/reload", "{}", 422);
+                        node.write(Kind.GOOD_RELOAD);
+                        node.post("/reload", "{}", 200);
+                    }
+                    case UPGRADE -> upgrade(node);
+                    case RESTART, KILL -> {
+                        history.during(event.kind(), event.targets(), () -> node.stop(event.kind() == Kind.RESTART));
+                        pause(event);
+                        node.start();
+                        node.awaitServing();
+                    }
+                    default -> throw new IllegalArgumentException(event + " is no command");
+                }
+            });
+        }
+    }
+
+    /** A node rightly refuses an upgrade while a guard watches, or while the file is one that the guard reverted. */
+    private static void upgrade(SiteNode node) throws Exception {
+        JsonNode reload = node.get("/reload/status");
+        boolean refuses = reload.at("/guard/state").asText().equalsIgnoreCase("watching")
+                || reload.required("fileDiffers").asBoolean();
+        Shell.Result result = node.upgrade();
+        assertThat(result.exit())
+                .as("upgrade of %s: %s", node.name, result.output())
+                .isEqualTo(refuses ? 1 : 0);
+    }
+
+    private void reloadAndRollBack(Event event, SiteNode node) throws Exception {
+        boolean guarded = event.kind() == Kind.GUARDED_WRONG_PORT;
+        long fromMillis;
+        synchronized (node) {
+            fromMillis = history.nowMillis();
+            node.write(event.kind());
+            node.post(guarded ? "/reload?guard=5m" : "/reload", "{}", 200);
+        }
+        pause(event);
+        synchronized (node) {
+            try {
+                node.write(Kind.GOOD_RELOAD);
+                if (node.post("/rollback", "{}", 200, 409) == 409) {
+                    node.post("/reload", "{}", 200);
+                    assertThat(guarded || history.had(node.name, fromMillis + 1, history.nowMillis(), Kind.DOWN))
+                            .withFailMessage("%s has lost its previous configuration without a restart", node.name)
+                            .isTrue();
+                }
+            } finally {
+                history.periods.add(new History.Period(event.kind(), event.targets(), fromMillis, history.nowMillis()));
+            }
+        }
+    }
+
+    /** The drill ends by itself. The node refuses it while the backup zone is down, or the last drill has not ended. */
+    private void drill(Event event) throws IOException {
+        SiteNode node = site.nodes.get((int) (event.startMillis() % 2));
+        long seconds = event.lengthMillis() / 1000 + 1;
+        synchronized (node) {
+            long fromMillis = history.nowMillis();
+            if (node.post(
+                            "/drills/start",
+                            "{\"plan\":\"{ fail: [ { zone: a } ], duration: " + seconds + "s }\"}",
+                            200,
+                            409,
+                            422)
+                    == 200) {
+                history.periods.add(new History.Period(
+                        Kind.DRILL, event.targets(), fromMillis, history.nowMillis() + seconds * 1000));
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.millrace.proxy.lab.site;
+
+import io.millrace.proxy.lab.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** What an idle node holds. The heap is measured after a full collection, which also reports leaked buffers. */
+record Resources(long descriptors, long threads, long heapBytes, long directBytes, long budgetBytes) {
+    /** Room for what a node sets up on first use: jars, on-demand threads, classes and pooled buffers. */
+    private static final Resources ALLOWANCE = new Resources(10, 8, 8 << 20, 16 << 20, 256 << 10);
+
+    static Resources of(SiteNode node) throws IOException, InterruptedException {
+        long pid = node.process().pid();
+        String histogram = Shell.HOST.run(
+                "\"$1\" \"$2\" GC.class_histogram | tail -n 1",
+                Path.of(System.getProperty("java.home"), "bin", "jcmd"),
+                pid);
+        String metrics = node.call("GET", "/metrics", "").text();
+        return new Resources(
+                count(pid, "fd"),
+                count(pid, "task"),
+                lastNumber(histogram, "Total"),
+                lastNumber(metrics, "millrace_buffers_bytes"),
+                lastNumber(metrics, "millrace_memory_budget_used_bytes"));
+    }
+
+    boolean isBackAt(Resources base) {
+        return descriptors <= base.descriptors + ALLOWANCE.descriptors
+                && threads <= base.threads + ALLOWANCE.threads
+                && heapBytes <= base.heapBytes + ALLOWANCE.heapBytes
+                && directBytes <= base.directBytes + ALLOWANCE.directBytes
+                && budgetBytes <= base.budgetBytes + ALLOWANCE.budgetBytes;
+    }
+
+    private static long count(long pid, String directory) throws IOException {
+        try (Stream<Path> entries = Files.list(Path.of("/proc/" + pid, directory))) {
+            return entries.count();
+        }
+    }
+
+    private static long lastNumber(String text, String linePrefix) {
+        String line = text.lines()
+                .filter(each -> each.startsWith(linePrefix))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + linePrefix + " in " + text));
+        return (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
+    }
+}

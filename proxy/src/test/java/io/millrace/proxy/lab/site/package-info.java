@@ -1,0 +1,5 @@
+/**
+ * The site test: two nodes with every feature on, under overlapping events. {@code SiteRun} runs a schedule of events
+ * against a {@code Site}, and {@code Judge} checks the {@code History} of what users got.
+ */
+package io.millrace.proxy.lab.site;
