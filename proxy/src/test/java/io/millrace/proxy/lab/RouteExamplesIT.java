@@ -213,12 +213,13 @@ final class RouteExamplesIT {
         String alice = issuer.authorization("alice", "users", Duration.ofHours(1));
 
         assertThat(curl("api", "-i", "-d", "", api + "/v1/login?[1-5]")).doesNotContain(" 429");
-        // The burst, and then two seconds of the rate.
+        // The burst, and then two seconds of the rate. On a busy machine, serial requests stay below the rate.
         List<String> responses = new ArrayList<>();
         while (Collections.frequency(responses, "first") < 400) {
-            responses.addAll(curl("api", "-H", alice, api + "/v1/users/name?[1-500]")
-                    .lines()
-                    .toList());
+            responses.addAll(
+                    curl("api", "--parallel", "--no-progress-meter", "-H", alice, api + "/v1/users/name?[1-1000]")
+                            .lines()
+                            .toList());
             assertThat(responses).allMatch(line -> line.equals("first") || line.contains("too many requests"));
         }
         assertThat(responses).anyMatch(line -> line.contains("too many requests"));

@@ -209,14 +209,20 @@ public final class Http3Client implements AutoCloseable {
         private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
         private QuicStreamChannel stream;
+        private ChannelFuture headersSent;
 
         public Call headers(String... pairs) {
             Http3Headers headers = new DefaultHttp3Headers(false);
             for (int i = 0; i < pairs.length; i += 2) {
                 headers.add(AsciiString.of(pairs[i]), AsciiString.of(pairs[i + 1]));
             }
-            stream.writeAndFlush(new DefaultHttp3HeadersFrame(headers));
+            headersSent = stream.writeAndFlush(new DefaultHttp3HeadersFrame(headers));
             return this;
+        }
+
+        /** Whether the headers have left. The codec sends no new request once it has seen GOAWAY. */
+        public boolean sent() {
+            return headersSent.awaitUninterruptibly().isSuccess();
         }
 
         public Call data(String text) {

@@ -257,7 +257,7 @@ class StoreUsersIT {
                 pools: [ { name: web, endpoints: [ 127.0.0.1:9 ] } ]
                 """;
         String endpoint = "/pools/web/endpoints/127.0.0.1:9";
-        try (SmallDisk disk = new SmallDisk(mountPoint);
+        try (SmallDisk disk = new SmallDisk(mountPoint, 1);
                 AdminNode first = AdminNode.start(directory, config.formatted("n1", "state", peers.get(0), peers));
                 AdminNode second = AdminNode.start(other, config.formatted("n2", disk.path(), peers.get(1), peers))) {
             await(

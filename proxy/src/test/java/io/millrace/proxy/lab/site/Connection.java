@@ -202,6 +202,9 @@ abstract class Connection implements Closeable {
         Response exchange(String path, String upload, String... headers) throws IOException {
             try {
                 Http3Client.Call stream = client.open().headers(pairs(path, upload, headers));
+                if (!stream.sent() && closing()) {
+                    throw new Failure(Call.Result.RETRYABLE, "GOAWAY");
+                }
                 if (!upload.isEmpty()) {
                     stream.data(upload);
                 }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** What an idle node holds. The heap is measured after a full collection, which also reports leaked buffers. */
 record Resources(long descriptors, long threads, long heapBytes, long directBytes, long budgetBytes) {
     /** Room for what a node sets up on first use: jars, on-demand threads, classes and pooled buffers. */
-    private static final Resources ALLOWANCE = new Resources(10, 8, 8 << 20, 16 << 20, 256 << 10);
+    private static final Resources ALLOWANCE = new Resources(4, 4, 6 << 20, 5 << 20, 128 << 10);
 
     static Resources of(SiteNode node) throws IOException, InterruptedException {
         long pid = node.process().pid();
@@ -24,6 +24,16 @@ record Resources(long descriptors, long threads, long heapBytes, long directByte
                 lastNumber(histogram, "Total"),
                 lastNumber(metrics, "millrace_buffers_bytes"),
                 lastNumber(metrics, "millrace_memory_budget_used_bytes"));
+    }
+
+    /** The nodes share a base, because only the one that ordered the first certificate has loaded the ACME client. */
+    Resources max(Resources other) {
+        return new Resources(
+                Math.max(descriptors, other.descriptors),
+                Math.max(threads, other.threads),
+                Math.max(heapBytes, other.heapBytes),
+                Math.max(directBytes, other.directBytes),
+                Math.max(budgetBytes, other.budgetBytes));
     }
 
     boolean isBackAt(Resources base) {

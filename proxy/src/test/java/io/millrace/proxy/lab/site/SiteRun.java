@@ -20,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** One run: start a site, measure its base, run the events under traffic, let it settle, and judge. */
 final class SiteRun {
@@ -63,7 +62,7 @@ final class SiteRun {
             }
             withTraffic(this::awaitServed);
         }
-        List<Resources> base = idleResources();
+        Resources base = idleResources().stream().reduce(Resources::max).orElseThrow();
         withTraffic(() -> {
             long startMillis = history.nowMillis();
             join(lanes.stream()
@@ -72,11 +71,11 @@ final class SiteRun {
             await("no problem remains", this::troubles);
             awaitServed();
         });
-        await("resources are back at " + base, () -> {
-            List<Resources> now = idleResources();
-            OwnNetwork.report(base + "\n" + now);
-            return IntStream.range(0, now.size()).allMatch(i -> now.get(i).isBackAt(base.get(i))) ? List.of() : now;
-        });
+        await(
+                "resources are back at " + base,
+                () -> idleResources().stream()
+                        .filter(now -> !now.isBackAt(base))
+                        .toList());
         // Netty reports a collected buffer at a later allocation.
         withTraffic(this::awaitServed);
     }
