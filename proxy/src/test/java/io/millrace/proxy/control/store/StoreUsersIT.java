@@ -247,6 +247,7 @@ class StoreUsersIT {
 
     @Test
     @ExpectedLog({"^cannot write to ", "cluster"})
+    @Tag("cluster")
     void aDeliveryNamesThePeerWhoseDiskIsFull(@TempDir Path mountPoint, @TempDir Path other) throws Exception {
         List<String> peers = List.of("127.0.0.1:" + ReservedPort.next(), "127.0.0.1:" + ReservedPort.next());
         String config = """

@@ -147,6 +147,7 @@ final class KeptStateIT {
     }
 
     @Test
+    @Tag("lab")
     void aRestartWithTheOldFileHasItsKeysAndEndpoints() throws Exception {
         serveAndThenLoseTheSources();
         restart(wrong());
@@ -209,7 +210,7 @@ final class KeptStateIT {
     }
 
     @Test
-    @Tag("lab")
+    @Tag("cluster")
     @ExpectedLog("cluster")
     @NotOn(
             value = {Transport.NIO, Transport.IO_URING},
