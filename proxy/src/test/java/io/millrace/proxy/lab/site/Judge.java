@@ -72,7 +72,7 @@ final class Judge {
                 first = call;
             } else if (call.endMillis() - first.endMillis() >= REPORT_MILLIS) {
                 String subject = call.service() == Service.ACCOUNT
-                        ? "account|jwt keys"
+                        ? "account|critical: jwt keys|jwt audience"
                         : call.service().label();
                 if (!listed(call.node(), subject, first.endMillis(), call.endMillis())) {
                     add("the status lists no problem for " + call.service().label(), "from " + first + " to " + call);

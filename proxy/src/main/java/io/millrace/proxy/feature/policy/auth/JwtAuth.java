@@ -28,6 +28,7 @@ final class JwtAuth implements RequestFilter {
     private final WatchedKeys keys;
     private final TokenChecks checks;
     private final JwtPart part;
+    private final ClaimMismatch mismatch;
     private final List<LocalResponse> responses;
     private final PolicyCounter allowed;
     private final PolicyCounter denied;
@@ -38,6 +39,7 @@ final class JwtAuth implements RequestFilter {
         rules = config.rules();
         keys = part.keys(config.keys());
         checks = part.checks();
+        mismatch = part.mismatch(rules);
         responses = Stream.of(TokenRefusal.values())
                 .map(refusal -> refusal.response(config.rules().scopes()))
                 .toList();
@@ -116,6 +118,7 @@ final class JwtAuth implements RequestFilter {
             return refuse(request, refusal);
         }
         request.record(allowed);
+        mismatch.onAdmitted();
         request.setClaims(verified.claims().text());
         String subject = request.claim("sub");
         if (subject != null) {
@@ -128,6 +131,7 @@ final class JwtAuth implements RequestFilter {
     private Decision refuse(Request request, TokenRefusal refusal) {
         request.record(refusal.isError() ? failed : denied);
         part.count(refusal);
+        mismatch.onRefused(refusal);
         return responses.get(refusal.ordinal());
     }
 }

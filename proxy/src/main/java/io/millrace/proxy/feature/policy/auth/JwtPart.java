@@ -58,6 +58,7 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
     private final Map<KeySource, WatchedKeys> watched = new ConcurrentHashMap<>();
 
     private final Map<TokenRefusal, LongAdder> refusals = new ConcurrentHashMap<>();
+    private final Map<TokenRules, ClaimMismatch> mismatches = new ConcurrentHashMap<>();
     private final NodeContext node;
     private final LongSupplier clock;
     private @Nullable KeyArchive archive;
@@ -80,13 +81,14 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
 
     @Override
     public Prepared<Void> prepare(Config next) {
-        Set<KeySource> sources = next.listeners().stream()
+        List<AuthConfig.Jwt> configured = next.listeners().stream()
                 .flatMap(listener -> Stream.concat(
                         Stream.of(listener.policies()),
                         listener.routes().stream().map(RouteConfig::policies)))
                 .flatMap(policies -> policies.all().stream())
-                .flatMap(policy -> policy instanceof AuthConfig.Jwt jwt ? Stream.of(jwt.keys()) : Stream.empty())
-                .collect(Collectors.toSet());
+                .flatMap(policy -> policy instanceof AuthConfig.Jwt jwt ? Stream.of(jwt) : Stream.empty())
+                .toList();
+        Set<KeySource> sources = configured.stream().map(AuthConfig.Jwt::keys).collect(Collectors.toSet());
         if (!sources.isEmpty() && checks == null) {
             Runtime runtime = Runtime.getRuntime();
             threads = OnDemandThread.pool("millrace-jwt", PasswordChecks.COMPUTING_THREADS, TokenChecks.MAX_PENDING);
@@ -105,6 +107,9 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
                 .join();
         Runnable commit = () -> {
             keepOnly(sources);
+            mismatches
+                    .keySet()
+                    .retainAll(configured.stream().map(AuthConfig.Jwt::rules).collect(Collectors.toSet()));
             watched.values().stream().filter(keys -> !restored.contains(keys)).forEach(WatchedKeys::refresh);
             if (archive != null) {
                 archive.prune(sources.stream().map(KeySource::url).filter(Objects::nonNull));
@@ -248,7 +253,17 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
                 .map(WatchedKeys::report)
                 .sorted(Comparator.comparing(JwtReport.Keys::location))
                 .toList();
-        return all.isEmpty() ? null : new JwtReport(all);
+        List<String> unmatched = mismatches.values().stream()
+                .map(ClaimMismatch::unmatched)
+                .filter(Objects::nonNull)
+                .distinct()
+                .sorted()
+                .toList();
+        return all.isEmpty() ? null : new JwtReport(all, unmatched.isEmpty() ? null : unmatched);
+    }
+
+    ClaimMismatch mismatch(TokenRules rules) {
+        return mismatches.computeIfAbsent(rules, first -> new ClaimMismatch(rules, clock));
     }
 
     WatchedKeys keys(KeySource source) {

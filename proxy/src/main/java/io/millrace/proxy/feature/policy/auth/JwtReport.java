@@ -7,7 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys that a node verifies tokens with. */
 @NullMarked
-record JwtReport(List<Keys> keys) {
+record JwtReport(
+        List<Keys> keys,
+
+        @JsonPropertyDescription(
+                "The configured issuers and audiences that have refused every token; missing if there are none")
+        @Nullable
+        List<String> unmatched) {
 
     /** Those of one file or URL. */
     record Keys(
