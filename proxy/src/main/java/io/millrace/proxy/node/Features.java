@@ -27,6 +27,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.cache.CacheFeature(),
             new io.millrace.proxy.feature.acme.AcmeFeature(),
             new io.millrace.proxy.feature.policy.auth.JwtFeature(),
+            new io.millrace.proxy.feature.tap.TapFeature(),
             new io.millrace.proxy.feature.importer.ImportFeature(),
 
             // Route policies. Within a phase they run in this order.

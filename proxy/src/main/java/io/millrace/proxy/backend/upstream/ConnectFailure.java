@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.upstream;
 
 import io.millrace.healthcheck.errno.Errno;
+import java.util.Locale;
 
 /** Why a connection to an endpoint did not come about. */
 public enum ConnectFailure {
@@ -17,9 +18,15 @@ public enum ConnectFailure {
     OUT_OF_RESOURCES("no descriptor left");
 
     private final String phrase;
+    private final String word = "connect_" + name().toLowerCase(Locale.ROOT);
 
     ConnectFailure(String phrase) {
         this.phrase = phrase;
+    }
+
+    /** Its name in the access log and in a tap. */
+    public String word() {
+        return word;
     }
 
     public String phrase() {

@@ -66,6 +66,8 @@ public enum LogField {
     ENDED,
     /** Why it failed, in one word. */
     FAILURE,
+    /** A detail of the failure in one word, such as {@code expired}. */
+    REASON,
     /** From the first byte of the request's head to its last, in milliseconds, as the following. */
     REQUEST_MS,
     /** From there until an endpoint was found and a connection to it begun, or one at rest taken. */

@@ -108,6 +108,9 @@ public record LogFormat(boolean json, List<LogPart> parts) {
             LogField.TRACEPARENT);
     private static final List<String> JSON_HEADERS = List.of("user-agent", "referer");
 
+    /** These come last, so that the members of 0.3.0 keep their positions. */
+    private static final List<LogField> JSON_HTTP_END = List.of(LogField.ROUTE, LogField.REASON, LogField.REAL_CLIENT);
+
     public LogFormat {
         parts = List.copyOf(parts);
     }
@@ -128,6 +131,7 @@ public record LogFormat(boolean json, List<LogPart> parts) {
         (protocol.speaksHttp() ? JSON_HTTP : ofBytes).forEach(field -> parts.add(new LogPart.Known(field)));
         if (protocol.speaksHttp()) {
             JSON_HEADERS.forEach(name -> parts.add(new LogPart.RequestField(name)));
+            JSON_HTTP_END.forEach(field -> parts.add(new LogPart.Known(field)));
         }
         return new LogFormat(true, parts);
     }

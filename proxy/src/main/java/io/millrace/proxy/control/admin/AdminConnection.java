@@ -65,6 +65,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     /** The fields of the request whose answer are events as they come; null for none. */
     private HttpHeaders streaming;
 
+    private FeedWriter feedOrNull;
+
     AdminConnection(AdminServer server, ConnectionLimit limit) {
         this.server = server;
         this.begun = server.accessOrNull();
@@ -193,6 +195,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             } else {
                 answer(channel, TOO_MUCH_UNSENT, keepAlive);
             }
+        } else if (answer instanceof Answer.Streamed streamed) {
+            streaming = call.fields();
+            feedOrNull = new FeedWriter(channel.channel(), streamed.feed(), server.unsent());
+            stream(channel, feedOrNull::start);
         } else if (server.events().full()) {
             Problem full = new Problem(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
@@ -200,7 +206,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             answer(channel, Answer.of(full), keepAlive);
         } else {
             streaming = call.fields();
-            stream(channel, ((Answer.Events) answer).after());
+            stream(channel, () -> server.events().add(channel.channel(), ((Answer.Events) answer).after()));
         }
     }
 
@@ -254,12 +260,13 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         fields.set("content-security-policy", Console.POLICY);
     }
 
-    private void stream(ChannelHandlerContext channel, String after) {
+    private void stream(ChannelHandlerContext channel, Runnable start) {
         DefaultHttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         setCommonFields(response.headers(), "text/event-stream");
         HttpUtil.setTransferEncodingChunked(response, true);
+        HttpUtil.setKeepAlive(response, feedOrNull == null);
         channel.write(response);
-        server.events().add(channel.channel(), after);
+        start.run();
         // Nothing is to come but the end.
         channel.read();
         endUnlessLetIn(channel);
@@ -279,6 +286,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         if (streaming == null ? !busy && !mayGoOn() : !mayHear(channel)) {
             // The end of TLS takes a moment, in which no request counts.
             busy = true;
+            if (feedOrNull != null) {
+                feedOrNull.end(server.handedOver() ? "upgrade" : server.accessOrNull() == null ? "stop" : "access");
+                return;
+            }
             if (streaming != null && server.handedOver()) {
                 channel.writeAndFlush(new DefaultLastHttpContent(
                         Unpooled.copiedBuffer(EventClients.UPGRADED + "\n\n", StandardCharsets.US_ASCII)));

@@ -20,6 +20,9 @@ public sealed interface Answer {
      */
     record Events(String after) implements Answer {}
 
+    /** The events of a feed, until it ends or the client leaves. */
+    record Streamed(Feed feed) implements Answer {}
+
     /** The response to an order that finishes later, without holding a work thread until then. */
     record Deferred(CompletionStage<Answer> response) implements Answer {}
 

@@ -57,6 +57,10 @@ public abstract class Ctl {
         return body;
     }
 
+    public boolean printsJson() {
+        return json;
+    }
+
     public AdminClient client() throws CommandFailure {
         return admin.client();
     }

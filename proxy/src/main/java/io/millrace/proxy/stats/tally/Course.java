@@ -165,6 +165,10 @@ public final class Course {
 
     // ---- what is known of it
 
+    public long arrivedNanos() {
+        return arrivedNanos;
+    }
+
     public int status() {
         return status;
     }

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,10 @@ public final class AccessRecord {
 
         byte[] word() {
             return word;
+        }
+
+        public String text() {
+            return new String(word, StandardCharsets.US_ASCII);
         }
 
         /** Whether one connection carries several requests at once. */
@@ -86,6 +91,7 @@ public final class AccessRecord {
     AffinityOutcome affinityOrNull;
     String ended;
     String failureOrNull;
+    String reasonOrNull;
     boolean ownRequestId;
     boolean theirRequestId;
     long requestIdHigh;
@@ -116,6 +122,7 @@ public final class AccessRecord {
         endpointOrNull = null;
         affinityOrNull = null;
         failureOrNull = null;
+        reasonOrNull = null;
         ownRequestId = false;
         theirRequestId = false;
         traceparentOrNull = null;
@@ -262,6 +269,11 @@ public final class AccessRecord {
     /** Adds what a policy did, as {@code policy:outcome}. */
     public void policy(String label) {
         policies.add(label);
+    }
+
+    /** A detail of the failure; null for none. */
+    public void reason(String word) {
+        reasonOrNull = word;
     }
 
     /** The pool that it goes to. */

@@ -103,7 +103,7 @@ final class LineWriter {
             case BYTES_OUT -> out.add(record.course.bytesOut());
             case DATAGRAMS_IN -> datagrams(record, record.datagramsIn);
             case DATAGRAMS_OUT -> datagrams(record, record.datagramsOut);
-            case ROUTE -> name(record.routeOrNull);
+            case ROUTE -> route(record.routeOrNull);
             case POLICIES -> policies(record);
             case POOL -> word(record.poolOrNull);
             case ZONE ->
@@ -117,6 +117,7 @@ final class LineWriter {
             case RETRIES -> out.add(record.course.retries());
             case ENDED -> word(record.ended);
             case FAILURE -> word(record.failureOrNull);
+            case REASON -> word(record.reasonOrNull);
             case REQUEST_MS -> millis(record.course.requestNanos());
             case QUEUE_MS -> millis(record.course.queueNanos());
             case CONNECT_MS -> millis(record.course.connectNanos());
@@ -198,6 +199,18 @@ final class LineWriter {
             out.add(record.policies.get(i));
         }
         quote();
+    }
+
+    /** The default format has the route, so a usual name is written without allocation. */
+    private void route(String labelOrNull) {
+        for (int i = 0; labelOrNull != null && i < labelOrNull.length(); i++) {
+            char c = labelOrNull.charAt(i);
+            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+                name(labelOrNull);
+                return;
+            }
+        }
+        word(labelOrNull);
     }
 
     private void user(String userOrNull) {

@@ -267,8 +267,9 @@ public final class BackendCall {
         return taken;
     }
 
-    /** Cancels the connection before a retry. */
-    void leaveUpstream() {
+    /** Cancels the connection before a retry. A tap shows {@code why} as the failure of the attempt. */
+    void leaveUpstream(String why) {
+        exchange.tap.finishStep(why);
         endAttempt();
         recorder.leftEndpoint();
         upstream().cancel();

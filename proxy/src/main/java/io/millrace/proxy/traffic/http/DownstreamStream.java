@@ -16,6 +16,11 @@ public interface DownstreamStream {
     /** What is spoken with the client. */
     Spoken spoken();
 
+    /** The name of the listener; null for a request of Millrace's own. */
+    default String listenerOrNull() {
+        return null;
+    }
+
     /** The idle backend connections that only this stream's client connection may use. */
     PrivateUpstreams privateUpstreams();
 

@@ -26,6 +26,7 @@ import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.Pause;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
@@ -89,6 +90,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     final HttpWorker http;
     final DownstreamStream downstream;
     final ExchangeRecorder recorder;
+    final ExchangeTap tap;
     final Request request;
     final Responder responder;
     private final Worker worker;
@@ -113,7 +115,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         this.http = http;
         this.worker = http.worker();
         this.downstream = downstream;
-        this.recorder = new ExchangeRecorder(http, counters, downstream);
+        this.tap = new ExchangeTap(this);
+        this.recorder = new ExchangeRecorder(http, counters, downstream, tap);
         this.request = new Request(worker, this);
         this.responder = new Responder(this);
         this.backend = new BackendCall(this);
@@ -158,6 +161,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         }
         open(route == null ? current.unrouted() : route, requestHead, current, trusted, client);
         recorder.sample(requestHead, begunNanos);
+        tap.capture(false);
         TlsFacts tls = client.tlsOrNull();
         if (readings != null && readings.refused()) {
             fail(Failure.AMBIGUOUS);
@@ -287,8 +291,21 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         return state == State.RESPONDING;
     }
 
-    /** Sends an error for a request that has no exchange, with the response filters of the listener. */
-    public void refuse(LocalResponse error, boolean toHead, HttpSettings current, boolean trusted, Client client) {
+    /**
+     * Sends an error for a request that has no exchange, with the response filters of the listener.
+     *
+     * @param idOrNull null for the ID of the exchange that has just been abandoned
+     */
+    public void refuse(
+            LocalResponse error,
+            RequestId idOrNull,
+            boolean toHead,
+            HttpSettings current,
+            boolean trusted,
+            Client client) {
+        if (idOrNull != null) {
+            recorder.useId(idOrNull);
+        }
         request.begin(current.unrouted(), null, client, trusted, null);
         responder.begin(toHead);
         responder.send(error, this);
@@ -333,7 +350,19 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         }
     }
 
+    /** Shows a request that is under way to a new tap. */
+    public void captureRunning() {
+        if (state != State.IDLE) {
+            tap.capture(true);
+        }
+    }
+
     // ---- for policies
+
+    @Override
+    public void onPolicy(PolicyCounter counter, String reasonOrNull) {
+        recorder.policy(counter, reasonOrNull);
+    }
 
     @Override
     public void onResumed(Decision decision) {
@@ -551,7 +580,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
                 : state == State.FORWARDING && backend.answering();
     }
 
-    private Phase phase() {
+    Phase phase() {
         return switch (state) {
             case IDLE, FILTERING -> Phase.REQUEST;
             case FORWARDING -> backend.phase();
@@ -663,7 +692,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (interception != null) {
             interception.addTo(footprint);
         }
-        footprint.add(recorder.heldBytes() + responder.heldBytes());
+        footprint.add(recorder.heldBytes() + tap.heldBytes() + responder.heldBytes());
         backend.addTo(footprint);
     }
 

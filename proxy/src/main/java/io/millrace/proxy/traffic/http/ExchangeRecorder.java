@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.proxy.backend.overload.RequestKinds;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.ConnectFailure;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.loop.Worker;
@@ -17,9 +18,15 @@ import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.log.TrafficDebug;
 import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
+import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.time.InstantSource;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -40,6 +47,7 @@ final class ExchangeRecorder {
     private final HttpWorker http;
     private final Worker worker;
     private final HttpCounters counters;
+    private final ExchangeTap tap;
     private final Course course = new Course();
     private Marks marks = new Marks();
     /** Whether a fetch has the marks too, so that the next request needs its own. */
@@ -57,11 +65,21 @@ final class ExchangeRecorder {
 
     private String ending = Ending.COMPLETE;
     private @Nullable String failure;
+    private @Nullable String message;
+
+    /** A detail that applies if the request ends with {@link #reasonOf}, or, if that is null, with a policy's response. */
+    private @Nullable String reason;
+
+    private @Nullable Failure reasonOf;
+
+    /** Null if the request keeps the ID of a trusted proxy, or has none. */
+    private @Nullable RequestId ownId;
 
     /** False once the request has failed: the text of an error does not count as bytes sent. */
     private boolean countsBytes;
 
-    ExchangeRecorder(HttpWorker http, HttpCounters counters, DownstreamStream downstream) {
+    ExchangeRecorder(HttpWorker http, HttpCounters counters, DownstreamStream downstream, ExchangeTap tap) {
+        this.tap = tap;
         this.outcome = new RequestOutcome(counters.outcomes(), downstream);
         this.http = http;
         this.worker = http.worker();
@@ -85,6 +103,8 @@ final class ExchangeRecorder {
         endpoint = null;
         ending = Ending.COMPLETE;
         failure = null;
+        message = null;
+        explain(null, null);
         countsBytes = true;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
         outcome.begin(plan.tally(), RequestKinds.of(RequestSampling.kind(head)), nowNanos);
@@ -92,8 +112,10 @@ final class ExchangeRecorder {
             marks = new Marks();
             marksShared = false;
         }
+        ownId = null;
         if (current.forwarded().config().requestId()) {
             marks.id().renew(worker.random());
+            ownId = current.forwarded().keepsRequestId(head, trusted) ? null : marks.id();
         }
         if (current.tracing() == null) {
             marks.noTrace();
@@ -123,6 +145,7 @@ final class ExchangeRecorder {
     void adopt(ExchangeRecorder ofFetch) {
         pool(requireNonNull(ofFetch.pool));
         course.adopt(ofFetch.course);
+        explain(ofFetch.reasonOf, ofFetch.reason);
         if (ofFetch.failure == null && ofFetch.course.status() < 400) {
             outcome.backendSucceeded(worker.nowNanos());
         }
@@ -167,6 +190,89 @@ final class ExchangeRecorder {
         return endpoint;
     }
 
+    void useId(RequestId id) {
+        ownId = id;
+    }
+
+    /** The ID as the log has it; null if there is none. */
+    @Nullable
+    String requestId(Request request) {
+        if (ownId != null) {
+            return ownId.text();
+        }
+        if (!request.trusted() || !request.hasHead()) {
+            return null;
+        }
+        RequestHead head = request.head();
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (head.kind(field) == FieldName.X_REQUEST_ID && head.received(field)) {
+                String id = head.value(field);
+                return id.substring(0, Math.min(id.length(), AccessRecord.MAX_TEXT_BYTES));
+            }
+        }
+        return null;
+    }
+
+    /** Adds the ID to a response, if there is one. */
+    void addRequestId(Request request, ResponseHead response, HeaderName name) {
+        if (ownId != null) {
+            ownId.write(http.requestIdText);
+            response.add(name, http.requestIdText, 0, RequestId.DIGITS);
+            return;
+        }
+        String kept = requestId(request);
+        if (kept != null) {
+            response.add(name, kept);
+        }
+    }
+
+    void policy(PolicyCounter counter, @Nullable String why) {
+        tap.policy(counter, why);
+        if (failure == null && reasonOf == null) {
+            reason = why;
+        }
+    }
+
+    void connectFailed(ConnectFailure why) {
+        explain(Failure.UNAVAILABLE, why.word());
+        tap.finishStep(why.word());
+    }
+
+    /** No endpoint is left. A connect that has failed says more. */
+    void noEndpoint() {
+        if (reasonOf == null) {
+            explain(Failure.UNAVAILABLE, "no_endpoint");
+        }
+    }
+
+    private void explain(@Nullable Failure of, @Nullable String why) {
+        reasonOf = of;
+        reason = why;
+    }
+
+    private void settleReason(@Nullable Failure actual) {
+        if (actual != reasonOf || failure == null) {
+            reason = null;
+        }
+        if (record != null) {
+            record.reason(reason);
+        }
+    }
+
+    /** For a tap. The phase is null once the request is over. */
+    Capture.State state(@Nullable String user, Ending.@Nullable Phase phase) {
+        Endpoint current = outcome.endpoint();
+        return new Capture.State(
+                course,
+                pool == null ? null : pool.name(),
+                current == null ? endpoint : current,
+                user,
+                phase,
+                phase != null
+                        ? null
+                        : new Capture.Result(outcome.counted(), failure, failure == null ? null : reason, message));
+    }
+
     void pool(Pool chosen) {
         pool = chosen;
         outcome.pool(chosen);
@@ -185,6 +291,8 @@ final class ExchangeRecorder {
     void sending(Endpoint to, long nowNanos) {
         endpoint = to;
         outcome.sending(to, nowNanos);
+        tap.connected();
+        explain(null, null);
         course.found(to.tally(), nowNanos);
         logEndpoint(to);
         to.exchanges().increment();
@@ -224,6 +332,7 @@ final class ExchangeRecorder {
 
     /** Counts a response that broke the grammar, and logs it once in a while. */
     void badResponse(Refusal refusal, UpstreamStream from) {
+        explain(Failure.BAD_ANSWER, HttpCounters.cause(refusal).word());
         requireNonNull(counters.badAnswers().get(refusal)).increment();
         if (http.badMessageLog().tryTake(worker.coarseNanos())) {
             from.logRefused(refusal);
@@ -239,6 +348,8 @@ final class ExchangeRecorder {
             course.toldInstead(response.status());
         }
         failure = response.failure();
+        message = response.errorText();
+        settleReason(null);
         outcome.respondedLocally(response);
         if (response.isError()) {
             endedBy(Ending.By.RULES, Ending.Phase.REQUEST);
@@ -256,6 +367,9 @@ final class ExchangeRecorder {
     void failed(Failure why, Ending.Phase phase, boolean statusSent) {
         countsBytes = false;
         failure = why.word();
+        message = why.phrase();
+        settleReason(why);
+        tap.finishStep(failure);
         outcome.failed(why, phase, statusSent, worker.nowNanos());
         endedBy(why.by(), phase);
         requireNonNull(counters.failures().get(why)).increment();
@@ -282,10 +396,12 @@ final class ExchangeRecorder {
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         if (fetch) {
+            tap.end();
             return;
         }
         counters.ended().increment();
         outcome.end(course.status());
+        tap.end();
         if (TrafficDebug.isEnabled()) {
             TrafficDebug.ended("request", client, pool, endpoint, course, failure);
         }

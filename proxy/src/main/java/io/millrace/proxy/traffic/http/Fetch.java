@@ -93,6 +93,7 @@ public final class Fetch {
         client = waiting;
         if (waiting != null) {
             of.recorder.outcome.await(exchange.recorder.outcome);
+            exchange.tap.branchFrom(of, "cache");
         }
         running().fetches.add(this);
         Forwarding edited = new Forwarding(

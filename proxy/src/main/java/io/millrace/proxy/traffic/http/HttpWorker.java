@@ -13,6 +13,7 @@ import io.millrace.proxy.traffic.h2.RequestText;
 import io.millrace.proxy.traffic.h2.ResponseText;
 import io.millrace.proxy.traffic.h2.TrailerText;
 import io.millrace.proxy.traffic.policy.Response;
+import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
@@ -62,6 +63,11 @@ public final class HttpWorker implements MemoryHolder {
     private final ResponseText responseText = new ResponseText();
     private final Response response = new Response();
     private final RequestSample sample;
+    private TapPoint taps;
+
+    /** Shared; filled and read within one call. */
+    final byte[] requestIdText = new byte[RequestId.DIGITS];
+
     final UpstreamConnection.Factory upstreams;
 
     public HttpWorker(Worker worker, Function<HttpWorker, UpstreamConnection.Factory> protocols) {
@@ -73,6 +79,13 @@ public final class HttpWorker implements MemoryHolder {
 
     public RequestSample sample() {
         return sample;
+    }
+
+    public TapPoint taps() {
+        if (taps == null) {
+            taps = TapPoint.of(worker);
+        }
+        return taps;
     }
 
     public Worker worker() {

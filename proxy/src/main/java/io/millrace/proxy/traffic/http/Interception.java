@@ -133,6 +133,7 @@ public final class Interception {
     public void awaitOther(long nanos) {
         beginWait();
         awaitsOtherSinceNanos = worker().nowNanos();
+        exchange.tap.waitFor("cache_fill", pool);
         worker().setDeadline(exchange, nanos);
     }
 
@@ -146,6 +147,7 @@ public final class Interception {
         if (awaitsOtherSinceNanos != null) {
             exchange.extendRequestTimeout(worker().nowNanos() - awaitsOtherSinceNanos);
             awaitsOtherSinceNanos = null;
+            exchange.tap.finishStep(null);
         }
     }
 

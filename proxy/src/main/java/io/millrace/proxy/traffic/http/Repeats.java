@@ -72,7 +72,7 @@ public final class Repeats implements Load.Waiter {
         long uploadQuietNanos = downstream.requestComplete() ? 0 : exchange.quietNanos();
         EndpointBlame.connectionLost(call.upstream(), call.passage, answerBegun, uploadQuietNanos, worker.nowNanos());
         if (call.sent() && !answerBegun && repeatable() && tryReplay()) {
-            call.leaveUpstream();
+            call.leaveUpstream(Failure.ANSWER_CUT.word());
             replay(endpoint);
         } else {
             call.fail(Failure.ANSWER_CUT);
@@ -87,7 +87,7 @@ public final class Repeats implements Load.Waiter {
         }
         Endpoint endpoint = call.upstream().endpoint();
         call.passage.end();
-        call.leaveUpstream();
+        call.leaveUpstream(exchange.course().status() == 0 ? Failure.HEAD_TOO_LATE.word() : "retried_status");
         replayAtOnce(endpoint);
         call.sendRest();
         return true;
@@ -102,7 +102,7 @@ public final class Repeats implements Load.Waiter {
             return;
         }
         Endpoint endpoint = call.upstream().endpoint();
-        call.leaveUpstream();
+        call.leaveUpstream("stream_refused");
         refused(endpoint);
         call.sendRest();
     }
@@ -121,7 +121,7 @@ public final class Repeats implements Load.Waiter {
             call.fail(Failure.HTTP1_REQUIRED);
             return;
         }
-        call.leaveUpstream();
+        call.leaveUpstream(Failure.HTTP1_REQUIRED.word());
         search.againOverHttp1(endpoint);
         call.sendRest();
     }
@@ -134,7 +134,7 @@ public final class Repeats implements Load.Waiter {
         if (call.sent() && repeatable() && tryMove()) {
             call.passage.end();
             Endpoint endpoint = call.upstream().endpoint();
-            call.leaveUpstream();
+            call.leaveUpstream("endpoint_down");
             replay(endpoint);
         }
     }
@@ -144,7 +144,7 @@ public final class Repeats implements Load.Waiter {
         call.passage.excuse();
         if (call.sent() && !responseBegun && repeatable() && tryMove()) {
             call.passage.end();
-            call.leaveUpstream();
+            call.leaveUpstream("link_down");
             replay(null);
             call.sendRest();
         }
@@ -234,6 +234,7 @@ public final class Repeats implements Load.Waiter {
             onReplayRoom();
         } else {
             setWaiting(true);
+            exchange.tap.waitFor("retry_budget", pool);
             pool.counters().replaysDelayed().increment();
             pool.load(worker).awaitReplay(this);
             exchange.arm(pool.timeouts().connectBudget().toNanos());

@@ -34,6 +34,7 @@ final class RequestOutcome {
     private @Nullable RequestOutcome fetch;
 
     private Cause cause = Cause.SERVED;
+    private Cause counted = Cause.SERVED;
     private boolean gone;
     private long pathKind;
     private long begunNanos;
@@ -65,7 +66,8 @@ final class RequestOutcome {
         endpoint = current;
     }
 
-    private @Nullable Endpoint endpoint() {
+    @Nullable
+    Endpoint endpoint() {
         return fetch == null ? endpoint : fetch.endpoint;
     }
 
@@ -173,8 +175,14 @@ final class RequestOutcome {
         fetch = null;
     }
 
+    /** Valid after {@link #end}. */
+    Cause counted() {
+        return counted;
+    }
+
     private void count(Cause result) {
         if (route != null) {
+            counted = result;
             ClientOutcome.count(result, listener, route, pool, endpoint());
             route = null;
         }

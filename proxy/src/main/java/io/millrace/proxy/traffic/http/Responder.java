@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Responder implements BodyTransform.Output {
 
     private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
+    private static final HeaderName REQUEST_ID = HeaderName.of("X-Request-Id");
     private static final int TRANSFORMED_PIECE_BYTES = 16 * 1024;
 
     private final HttpWorker http;
@@ -140,13 +141,33 @@ final class Responder implements BodyTransform.Output {
             if (redirect != null) {
                 redirect.addHeaders(head);
             }
+            boolean failed = response.status() >= 400 || response.failure() != null;
+            if (failed) {
+                recorder.addRequestId(request, head, REQUEST_ID);
+            }
             LocalResponse filtered = filter(head, sent, localFraming(head, sent), redirectCookie);
+            if (failed) {
+                keepLastRequestId(head);
+            }
             forgetRedirect();
             return !writeLocal(head, Objects.requireNonNull(filtered));
         } finally {
             http.giveBack(head);
             if (shared != null) {
                 shared.release();
+            }
+        }
+    }
+
+    /** An authentication service or a header edit may have added one too. */
+    private static void keepLastRequestId(ResponseHead head) {
+        int earlier = -1;
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (!head.dropped(field) && REQUEST_ID.matches(head, field)) {
+                if (earlier >= 0) {
+                    head.drop(earlier);
+                }
+                earlier = field;
             }
         }
     }
@@ -187,6 +208,7 @@ final class Responder implements BodyTransform.Output {
         if (cookieFilter != null) {
             cookieFilter.apply(request, http.response());
         }
+        exchange.tap.sending(head);
         return result;
     }
 

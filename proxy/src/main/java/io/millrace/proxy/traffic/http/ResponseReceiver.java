@@ -109,6 +109,7 @@ public final class ResponseReceiver {
         } else if (status < 400) {
             recorder.outcome.backendSucceeded(nowNanos);
         }
+        exchange.tap.responded(status);
         call.load.onResponse(status, call.passage.sentNanos(), nowNanos);
         recorder.course().answered(status, call.passage.sentNanos(), nowNanos);
         call.upstream().endpoint().answered(call.passage.sentNanos());

@@ -204,6 +204,7 @@ final class Search implements EndpointSlot.Waiter {
     }
 
     void moveOnFrom(Endpoint down) {
+        owner.tap.finishStep("endpoint_down");
         skip(down, worker.nowNanos());
         exchange.sendRest();
     }
@@ -232,6 +233,7 @@ final class Search implements EndpointSlot.Waiter {
     }
 
     void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
+        owner.recorder.connectFailed(failure);
         if (!failure.blamesEndpoint()) {
             exchange.fail(Failure.OUT_OF_RESOURCES);
             return;
@@ -287,6 +289,7 @@ final class Search implements EndpointSlot.Waiter {
             return;
         }
         if (endpoint == null && awaitsChecks && tryAwaitChecks()) {
+            owner.tap.waitFor("first_check", pool);
             return;
         }
         if (endpoint == null) {
@@ -347,7 +350,10 @@ final class Search implements EndpointSlot.Waiter {
             });
         }
         if (retry == null || !retry.trySchedule()) {
+            owner.recorder.noEndpoint();
             exchange.fail(Failure.UNAVAILABLE);
+        } else {
+            owner.tap.waitFor("connect_retry", pool);
         }
     }
 
@@ -361,6 +367,7 @@ final class Search implements EndpointSlot.Waiter {
 
     /** An attempt at {@code endpoint} begins. */
     void beginAttempt(Endpoint endpoint, long nowNanos) {
+        owner.tap.attempt(pool, endpoint);
         passage.begin(endpoint.traffic(), worker.index(), nowNanos);
         if (kind != 0) {
             exchange.load.begin(pool, endpoint, slot, kind, nowNanos);
@@ -385,6 +392,7 @@ final class Search implements EndpointSlot.Waiter {
         passage.end();
         privateQueued = forPrivate;
         queued = true;
+        owner.tap.waitFor("queue", pool);
         if (!slot.waiting()) {
             exchange.fail(kind == 0 ? Failure.QUEUE_FULL : Failure.OVERLOADED);
         } else {

@@ -47,6 +47,7 @@ final class Subrequest extends InternalStream {
     /** The listener is called once, unless {@link #cancel} comes first. */
     Subrequest(Request original, Consumer<SubrequestResponse> listener) {
         super(original);
+        exchange.tap.branchFrom((Exchange) original.owner(), "auth");
         this.listener = listener;
     }
 

@@ -17,7 +17,7 @@ final class ConnectionOutcome {
     private long waitingSinceNanos;
     private boolean clientSent;
     private boolean waiting = true;
-    private boolean counted;
+    private @Nullable Cause counted;
 
     ConnectionOutcome(OutcomeCounts listener, PoolRoute route, long nowNanos) {
         this.listener = listener;
@@ -60,10 +60,12 @@ final class ConnectionOutcome {
         }
     }
 
-    void count(Cause cause, @Nullable Pool pool, @Nullable Endpoint endpoint) {
-        if (!counted) {
-            counted = true;
+    /** Returns the cause that counts, which is the first. */
+    Cause count(Cause cause, @Nullable Pool pool, @Nullable Endpoint endpoint) {
+        if (counted == null) {
+            counted = cause;
             ClientOutcome.count(cause, listener, route.tally(), pool, endpoint);
         }
+        return counted;
     }
 }

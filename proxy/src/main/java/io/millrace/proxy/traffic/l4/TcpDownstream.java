@@ -40,7 +40,11 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.log.TrafficDebug;
+import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.TapPoint;
+import io.millrace.proxy.traffic.tap.Timeline;
 import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +69,8 @@ public final class TcpDownstream extends ProtocolConnection
                 EndpointUser,
                 EndpointSlot.Waiter,
                 MovableConnection,
-                Relay.Observer {
+                Relay.Observer,
+                TapPoint.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpDownstream.class);
 
@@ -115,6 +120,10 @@ public final class TcpDownstream extends ProtocolConnection
 
     private Relay relay;
     private AccessRecord record;
+
+    /** Null unless a tap follows the connection. */
+    private Timeline timeline;
+
     private By endedBy;
     private ByteBuf early;
     private boolean inputEnded;
@@ -162,6 +171,7 @@ public final class TcpDownstream extends ProtocolConnection
     private void start() {
         pool = settings.pool();
         beginRecord();
+        capture(false);
         beginSession();
         connectNext();
     }
@@ -177,6 +187,50 @@ public final class TcpDownstream extends ProtocolConnection
             record.begin(client(), AccessRecord.Spoken.TCP, course);
             record.keepListenerPort(settings.accessLog().format());
             record.pool(pool.name());
+        }
+    }
+
+    private void capture(boolean partial) {
+        TapPoint taps = TapPoint.of(worker);
+        if (taps.active() && (timeline == null || timeline.capture().closed())) {
+            InetSocketAddress from = client != null ? client.address() : socket.open() ? socket.remoteAddress() : null;
+            Capture.Arrival arrival = new Capture.Arrival(
+                    owner().name(),
+                    AccessRecord.Spoken.TCP,
+                    from == null ? null : from.getAddress(),
+                    settings.route().label(),
+                    null);
+            timeline = taps.follow(
+                    new Capture(arrival, null, acceptedNanos, partial),
+                    null,
+                    () -> new Capture.State(course, pool.name(), target, null, phase(), null));
+        }
+    }
+
+    private Phase phase() {
+        return relay != null ? Phase.DATA : queued ? Phase.QUEUE : Phase.CONNECT;
+    }
+
+    @Override
+    public void captureRunning() {
+        if (pool != null && course.bytesOut() == 0) {
+            capture(true);
+        }
+    }
+
+    private void tapWait(String kind) {
+        if (timeline != null) {
+            timeline.waitFor(kind, pool);
+        }
+    }
+
+    private void tapEnd(Cause cause, String failureOrNull) {
+        capture(true);
+        if (timeline != null) {
+            timeline.finish(failureOrNull);
+            Capture.Result result = new Capture.Result(cause, failureOrNull);
+            TapPoint.of(worker)
+                    .end(timeline.capture(), new Capture.State(course, pool.name(), target, null, null, result));
         }
     }
 
@@ -212,9 +266,11 @@ public final class TcpDownstream extends ProtocolConnection
             return;
         }
         if (endpoint == null && awaitsChecks && tryAwaitChecks()) {
+            tapWait("first_check");
             return;
         }
         if (endpoint == null && tryWaitForRestart(budgetNanos)) {
+            tapWait("connect_retry");
             return;
         }
         if (endpoint == null) {
@@ -231,6 +287,9 @@ public final class TcpDownstream extends ProtocolConnection
             return;
         }
         target = endpoint;
+        if (timeline != null) {
+            timeline.attempt(pool, endpoint);
+        }
         long timeoutNanos = Math.min(pool.timeouts().connect().toNanos(), budgetNanos);
         passage.begin(endpoint.traffic(), worker.index(), nowNanos);
         course.connecting(endpoint.tally(), nowNanos);
@@ -258,6 +317,7 @@ public final class TcpDownstream extends ProtocolConnection
 
     private void awaitSlot() {
         queued = true;
+        tapWait("queue");
         if (slot.waiting()) {
             readWhileQueued();
         } else {
@@ -344,6 +404,9 @@ public final class TcpDownstream extends ProtocolConnection
 
     /** Goes on with another endpoint. */
     private void leave(Endpoint endpoint) {
+        if (timeline != null) {
+            timeline.finish("endpoint_down");
+        }
         passage.end();
         releaseSlot();
         if (tried == null) {
@@ -376,6 +439,9 @@ public final class TcpDownstream extends ProtocolConnection
         long nowNanos = worker.nowNanos();
         passage.answered(Answer.OK, nowNanos);
         course.found(endpoint.tally(), nowNanos);
+        if (timeline != null) {
+            timeline.connected();
+        }
         endpoint.reached();
         if (session != null) {
             session.connected(endpoint);
@@ -465,7 +531,8 @@ public final class TcpDownstream extends ProtocolConnection
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         ConnectionFailure failure = whoOrNull == null ? null : ConnectionFailure.of(whoOrNull, phase);
-        outcome.count(cause(failure, phase), pool, target);
+        Cause counted = outcome.count(cause(failure, phase), pool, target);
+        tapEnd(counted, failure == null ? null : failure.word());
         if (failure != null) {
             failures.get(failure).increment();
             pool.counters().failures().add(failure.word());
@@ -549,6 +616,9 @@ public final class TcpDownstream extends ProtocolConnection
     @Override
     public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
         connecting = null;
+        if (timeline != null) {
+            timeline.finish(failure.word());
+        }
         if (!failure.blamesEndpoint()) {
             passage.end();
             reset(By.RESOURCES);

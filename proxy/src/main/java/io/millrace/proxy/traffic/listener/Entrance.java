@@ -58,6 +58,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     private Client client;
     private Step step;
     private PoolRoute route;
+    private String refusalOrNull;
     private boolean heard;
     private boolean draining;
     private boolean over;
@@ -187,6 +188,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
 
     /** As {@link #fail}, where the client is to blame: it is told in the log, once in a while. */
     void refuse(EntranceFailure failure, String reason) {
+        refusalOrNull = reason;
         listener.logRefused(worker, client, reason);
         fail(failure);
     }
@@ -196,6 +198,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
         if (over) {
             return;
         }
+        refusalOrNull = reason;
         listener.logRefused(worker, client, reason);
         end(failure);
         if (lastWords.length > 0) {
@@ -222,7 +225,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     /** A client that leaves without a word has no line: programs that look whether a port is open do so all the time. */
     private void record(EntranceFailure failure) {
         if (failure != EntranceFailure.CLIENT_GONE || heard) {
-            listener.logEntranceFailure(worker, client, AccessRecord.Spoken.TCP, failure, ageNanos());
+            listener.logEntranceFailure(worker, client, AccessRecord.Spoken.TCP, failure, refusalOrNull, ageNanos());
         }
     }
 

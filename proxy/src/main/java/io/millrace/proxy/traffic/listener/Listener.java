@@ -34,9 +34,13 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
 import io.millrace.proxy.traffic.l4.TcpDownstream;
 import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
+import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.TapPoint;
+import java.net.InetSocketAddress;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -327,7 +331,21 @@ public final class Listener implements ConnectionOwner {
 
     /** Writes the access log's line for a connection that ended before its protocol began. */
     void logEntranceFailure(
-            Worker worker, Client client, AccessRecord.Spoken spoken, EntranceFailure failure, long ageNanos) {
+            Worker worker,
+            Client client,
+            AccessRecord.Spoken spoken,
+            EntranceFailure failure,
+            String messageOrNull,
+            long ageNanos) {
+        if (TapPoint.of(worker).active()) {
+            Cause cause = Objects.requireNonNullElse(failure.causeOrNull(), Cause.CANCELLED);
+            tapRefused(
+                    worker,
+                    client.address(),
+                    spoken,
+                    new Capture.Result(cause, failure.word(), null, messageOrNull),
+                    ageNanos);
+        }
         ListenerSettings settings = settings();
         AccessLog log = settings == null ? null : settings.accessLog();
         if (log == null) {
@@ -341,6 +359,18 @@ public final class Listener implements ConnectionOwner {
         record.begin(client, spoken, course);
         record.end(Ending.of(failure.by(), Ending.Phase.REQUEST), failure.word());
         log.writeSparingly(worker, record);
+    }
+
+    private void tapRefused(
+            Worker worker,
+            InetSocketAddress clientOrNull,
+            AccessRecord.Spoken spoken,
+            Capture.Result result,
+            long ageNanos) {
+        Capture.Arrival arrival =
+                new Capture.Arrival(name, spoken, clientOrNull == null ? null : clientOrNull.getAddress(), null, null);
+        Capture capture = new Capture(arrival, null, worker.nowNanos() - ageNanos, false);
+        TapPoint.of(worker).end(capture, Capture.State.refused(new Course(), result));
     }
 
     /** Whether half of the listener's or the node's slots are taken. */
@@ -408,13 +438,16 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Counts a connection that found no slot. */
-    void countRefused(Worker worker) {
+    void countRefused(Worker worker, Supplier<InetSocketAddress> client, AccessRecord.Spoken spoken) {
         refused.increment();
         int limit = settings().maxConnections();
-        outcomes.add(
-                limit > 0 && limit - open.get() <= process.limit() - process.open()
-                        ? Cause.LISTENER_FULL
-                        : Cause.NODE_FULL);
+        Cause cause = limit > 0 && limit - open.get() <= process.limit() - process.open()
+                ? Cause.LISTENER_FULL
+                : Cause.NODE_FULL;
+        outcomes.add(cause);
+        if (TapPoint.of(worker).active()) {
+            tapRefused(worker, client.get(), spoken, new Capture.Result(cause, null), 0);
+        }
         if (refusalLog.tryTake(worker.coarseNanos())) {
             LOG.warn(
                     "listener {}: connection turned away, {} open here, {} in all (limits: {}, {})",
@@ -427,7 +460,7 @@ public final class Listener implements ConnectionOwner {
     }
 
     private void turnAway(Worker worker, TcpSocket socket, ListenerSettings settings) {
-        countRefused(worker);
+        countRefused(worker, socket::remoteAddress, AccessRecord.Spoken.TCP);
         boolean readsHttp =
                 settings instanceof ListenerSettings.Http && settings.entrance().tls() == null;
         if (readsHttp && process.tryBeginFarewell()) {

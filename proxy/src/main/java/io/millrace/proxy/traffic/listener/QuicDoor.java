@@ -7,6 +7,7 @@ import io.millrace.proxy.net.quic.QuicLimits;
 import io.millrace.proxy.net.quic.QuicPort;
 import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.downstream.Http3Downstream;
@@ -83,7 +84,7 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
         } else if (listener.waitsWhenFull()) {
             connection.close();
         } else {
-            listener.countRefused(worker);
+            listener.countRefused(worker, connection::remoteAddress, Spoken.UDP);
             connection.refuse();
         }
     }

@@ -27,6 +27,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     private final HandshakeQueue inProgress;
     private final Client client;
     private final Deadline deadline = new HandshakeDeadline();
+    private @Nullable String refusal;
     private boolean draining;
     private boolean over;
 
@@ -100,6 +101,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     }
 
     private void refuse(EntranceFailure failure, String reason) {
+        refusal = reason;
         listener.logRefused(worker, client, reason);
         fail(failure);
     }
@@ -108,7 +110,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
         if (!over) {
             leave();
             listener.countEntranceFailure(failure);
-            listener.logEntranceFailure(worker, client, Spoken.UDP, failure, ageNanos());
+            listener.logEntranceFailure(worker, client, Spoken.UDP, failure, refusal, ageNanos());
             quic.close();
         }
     }

@@ -39,6 +39,8 @@ public final class Request {
         /** A filter has thrown an exception after a pause. */
         void onFault(RuntimeException fault);
 
+        void onPolicy(PolicyCounter counter, @Nullable String reason);
+
         Networks trustedProxies();
 
         /** The request as routes see it. It is valid until the worker routes another one. */
@@ -298,6 +300,12 @@ public final class Request {
 
     /** Counts what a policy did, and adds it to the request's line in the access log. */
     public void record(PolicyCounter counter) {
+        record(counter, null);
+    }
+
+    /** The reason is one fixed word, never a client's text. If the policy refuses the request, it is also logged. */
+    public void record(PolicyCounter counter, @Nullable String reason) {
+        owner.onPolicy(counter, reason);
         counter.increment();
         if (record != null) {
             record.policy(counter.label());

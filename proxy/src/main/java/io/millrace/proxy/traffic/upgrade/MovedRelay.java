@@ -38,6 +38,8 @@ import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.log.TrafficDebug;
+import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.TapPoint;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -166,6 +168,7 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
                     by == null ? Cause.SERVED : ConnectionFailure.of(by, true).cause();
             ClientOutcome.count(
                     cause, binding.listener().outcomes(), binding.route(), binding.pool(), binding.endpoint());
+            tapEnd(cause, by == null ? null : ConnectionFailure.of(by, true).word());
         }
         String failure = by == null || tunnel != null ? null : countFailure(ConnectionFailure.of(by, true));
         if (TrafficDebug.isEnabled()) {
@@ -177,6 +180,18 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
             log(settings.accessLog(), by == null ? Ending.COMPLETE : Ending.of(by, Ending.Phase.DATA), failure);
         }
         leave();
+    }
+
+    private void tapEnd(Cause cause, @Nullable String failure) {
+        TapPoint taps = TapPoint.of(worker);
+        if (taps.active()) {
+            Capture.Arrival arrival = new Capture.Arrival(
+                    owner().name(), AccessRecord.Spoken.TCP, client.address().getAddress(), target.route(), null);
+            taps.end(
+                    new Capture(arrival, null, course.arrivedNanos(), true),
+                    new Capture.State(
+                            course, target.pool(), binding.endpoint(), null, null, new Capture.Result(cause, failure)));
+        }
     }
 
     private String countFailure(ConnectionFailure failure) {

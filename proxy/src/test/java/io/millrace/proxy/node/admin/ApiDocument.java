@@ -151,7 +151,11 @@ final class ApiDocument {
         } else {
             content(done, route.gives());
         }
-        if (route.streams()) {
+        if (route.streams() && route.takes() != null) {
+            ObjectNode types = done.put("description", "The schema is that of each event's data")
+                    .withObjectProperty("content");
+            types.set("text/event-stream", types.remove("application/json"));
+        } else if (route.streams()) {
             text(done, "text/event-stream").put("description", "The data of each event is an EventReport");
         }
         if (route.otherwise() != null) {

@@ -14,6 +14,7 @@ import io.millrace.proxy.traffic.policy.QueryParameters;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Arrays;
 import java.util.Base64;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class BasicAuth implements RequestFilter {
     private static final String SCHEME = "Basic ";
+    private static final HeaderName AUTHORIZATION = HeaderName.of("Authorization");
     private static final int MAX_HEADER_BYTES = 1024;
     private static final long TIMEOUT_NANOS = 3 * PasswordChecks.MAX_WAIT_NANOS;
     private static final LocalResponse OVERLOADED = LocalResponse.error(503, "too many password checks")
@@ -87,11 +89,11 @@ final class BasicAuth implements RequestFilter {
     /** @param user null if the file has no such user */
     private Decision decide(Request request, Result result, @Nullable String user) {
         if (result == Result.OVERLOADED) {
-            request.record(failed);
+            request.record(failed, "overloaded");
             return OVERLOADED;
         }
         if (result == Result.INVALID || user == null) {
-            request.record(denied);
+            request.record(denied, request.find(AUTHORIZATION) < 0 ? "missing" : "credentials");
             return challenge;
         }
         request.record(allowed);

@@ -92,11 +92,11 @@ final class ForwardAuth implements RequestFilter {
 
     private Decision decide(Request request, SubrequestResponse response) {
         if (response.shed()) {
-            request.record(failed);
+            request.record(failed, "overloaded");
             return OVERLOADED;
         }
         if (response.failed() || response.status() > 599) {
-            request.record(failed);
+            request.record(failed, "service_failed");
             return LocalResponse.error(response.failed() ? response.status() : 502, "authentication service failed")
                     .failure("auth_failed")
                     .build();
@@ -106,7 +106,7 @@ final class ForwardAuth implements RequestFilter {
             return Decision.CONTINUE;
         }
         boolean error = response.status() >= 500;
-        request.record(error ? failed : denied);
+        request.record(error ? failed : denied, "service_" + response.status());
         String signIn = response.status() == 401 ? config.signIn() : null;
         return (signIn == null ? passOn(response) : redirect(request, signIn, response))
                 .failure(error ? "auth_failed" : "auth_denied")

@@ -129,7 +129,7 @@ final class JwtAuth implements RequestFilter {
 
     @SuppressWarnings("EnumOrdinal") // The list is made from values().
     private Decision refuse(Request request, TokenRefusal refusal) {
-        request.record(refusal.isError() ? failed : denied);
+        request.record(refusal.isError() ? failed : denied, refusal.word());
         part.count(refusal);
         mismatch.onRefused(refusal);
         return responses.get(refusal.ordinal());

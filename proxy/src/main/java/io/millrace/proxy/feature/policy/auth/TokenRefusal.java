@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.auth;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** Why a request does not pass {@code auth.jwt}. The names are labels of a metric. */
@@ -24,10 +25,16 @@ enum TokenRefusal implements TokenChecks.Result {
 
     private final int status;
     private final String text;
+    private final String word = name().toLowerCase(Locale.ROOT);
 
     TokenRefusal(int status, String text) {
         this.status = status;
         this.text = text;
+    }
+
+    /** The reason in the access log. */
+    String word() {
+        return word;
     }
 
     /** Whether the fault is the node's, not the client's. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.NullMarked;
 final class ErrorPages implements ResponseFilter {
 
     private static final HeaderName CONTENT_TYPE = HeaderName.of("Content-Type");
+    private static final HeaderName REQUEST_ID = HeaderName.of("X-Request-Id");
 
     /** Headers that tell the client what to do next, or who may read the error. Others describe the replaced body. */
     private static final List<HeaderName> KEPT = Stream.of(
@@ -56,6 +57,9 @@ final class ErrorPages implements ResponseFilter {
                 .body(page.content().bytes());
         ResponseHead head = response.head();
         for (int field = 0; field < head.fieldCount(); field++) {
+            if (response.isLocal() && REQUEST_ID.matches(head, field)) {
+                replacement.header(REQUEST_ID.toString(), head.value(field));
+            }
             for (HeaderName name : KEPT) {
                 if (!head.dropped(field) && name.matches(head, field)) {
                     replacement.header(name.toString(), head.value(field));

@@ -557,6 +557,11 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     }
 
     @Override
+    public void captureRunning() {
+        exchange.captureRunning();
+    }
+
+    @Override
     public void abort() {
         if (resting() && pending == null && !hasUnsent()) {
             close();

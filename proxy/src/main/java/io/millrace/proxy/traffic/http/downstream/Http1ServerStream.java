@@ -95,6 +95,11 @@ final class Http1ServerStream implements DownstreamStream {
     }
 
     @Override
+    public String listenerOrNull() {
+        return connection.owner().name();
+    }
+
+    @Override
     public Spoken spoken() {
         return spoken;
     }
@@ -339,7 +344,8 @@ final class Http1ServerStream implements DownstreamStream {
     void closeWithError(int status, String text, boolean toHead) {
         persistence = Persistence.CLOSING;
         LocalResponse error = LocalResponse.error(status, text).build();
-        exchange.refuse(error, toHead, connection.settings, connection.trusted, connection.client);
+        exchange.refuse(
+                error, connection.takeRefusedId(), toHead, connection.settings, connection.trusted, connection.client);
     }
 
     @Override

@@ -20,6 +20,9 @@ import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
+import io.millrace.proxy.traffic.http.RequestId;
+import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.wire.Refusal;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its worker.
  */
-abstract class HttpDownstream extends ProtocolConnection implements EndpointUser {
+abstract class HttpDownstream extends ProtocolConnection implements EndpointUser, TapPoint.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpDownstream.class);
 
@@ -48,6 +51,9 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
 
     /** Whether what it says of others is believed. */
     boolean trusted;
+
+    /** The ID of a refused request, from its log line until its response. */
+    private RequestId refusedId;
 
     /** @param running the listener's settings as of now, asked for once per request */
     HttpDownstream(
@@ -152,14 +158,40 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         course.toldInstead(status);
         course.end(nowNanos);
         worker.reports().ended(course);
+        refusedId = status != 0 && settings.forwarded().config().requestId() ? new RequestId() : null;
+        if (refusedId != null) {
+            refusedId.renew(worker.random());
+        }
+        if (http.taps().active()) {
+            Capture.Arrival arrival = new Capture.Arrival(
+                    owner().name(),
+                    spoken(),
+                    client.address().getAddress(),
+                    null,
+                    refusedId == null ? null : refusedId.text());
+            http.taps()
+                    .end(
+                            new Capture(arrival, null, nowNanos, false),
+                            Capture.State.refused(course, new Capture.Result(why, why.word())));
+        }
         AccessLog log = settings.accessLog();
         if (log != null) {
             AccessRecord record = http.takeRecord();
             record.begin(client, spoken(), course);
+            if (refusedId != null) {
+                record.requestId(refusedId.high(), refusedId.low());
+            }
             record.end(Ending.of(by, Ending.Phase.REQUEST), why.word());
             log.write(worker, record);
             http.giveBack(record);
         }
+    }
+
+    /** Null unless {@link #recordRefused} has just made one. */
+    final RequestId takeRefusedId() {
+        RequestId id = refusedId;
+        refusedId = null;
+        return id;
     }
 
     /** Counts and logs a request head that came too slowly. {@code status} is 0 if it gets no response. */

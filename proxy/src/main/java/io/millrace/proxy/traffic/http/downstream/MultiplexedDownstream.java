@@ -150,4 +150,9 @@ abstract class MultiplexedDownstream extends HttpDownstream {
             }
         });
     }
+
+    @Override
+    public final void captureRunning() {
+        forEachRequest(MultiplexedRequest::captureRunning);
+    }
 }

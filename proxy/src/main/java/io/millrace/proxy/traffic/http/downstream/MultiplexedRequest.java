@@ -232,6 +232,11 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     }
 
     @Override
+    public String listenerOrNull() {
+        return connection.owner().name();
+    }
+
+    @Override
     public Spoken spoken() {
         return connection.spoken();
     }
@@ -486,7 +491,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     /** Sends an error outside an exchange. */
     private void sendError(LocalResponse error) {
-        exchange.refuse(error, toHead, settings, connection.trusted, connection.client);
+        exchange.refuse(error, connection.takeRefusedId(), toHead, settings, connection.trusted, connection.client);
     }
 
     /** The answer is complete, though the client may not have taken it yet. */
@@ -561,6 +566,10 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     void disconnectFrom(Predicate<Endpoint> down) {
         exchange.backend().disconnectFrom(down, relay);
+    }
+
+    void captureRunning() {
+        exchange.captureRunning();
     }
 
     private void tunnelEnded() {
