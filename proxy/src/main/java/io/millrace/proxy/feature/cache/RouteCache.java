@@ -63,21 +63,29 @@ final class RouteCache implements Interceptor, ResponseFilter {
 
     @Override
     public boolean intercept(Request request, Pool pool) {
-        RequestHead head = request.head();
-        boolean bypass = !isLookup(head.method())
-                || head.hasBody()
-                || head.upgradeRequested()
-                || head.connectionAuth()
-                || head.find(IF_MATCH) >= 0
-                || head.find(IF_UNMODIFIED_SINCE) >= 0
-                || Directives.parse(head.list(CacheRequest.CACHE_CONTROL)).has("no-store")
-                || (bypassed != null && bypassed.test(request));
-        if (bypass) {
-            count(request, CacheOutcome.BYPASS);
+        String bypass = bypassReason(request);
+        if (bypass != null) {
+            count(request, CacheOutcome.BYPASS, bypass);
         } else {
             CacheLookup.begin(this, request, pool);
         }
-        return !bypass;
+        return bypass == null;
+    }
+
+    private @Nullable String bypassReason(Request request) {
+        RequestHead head = request.head();
+        if (!isLookup(head.method())) {
+            return "method";
+        } else if (head.hasBody()) {
+            return "body";
+        } else if (head.upgradeRequested() || head.connectionAuth()) {
+            return "connection";
+        } else if (head.find(IF_MATCH) >= 0 || head.find(IF_UNMODIFIED_SINCE) >= 0) {
+            return "precondition";
+        } else if (Directives.parse(head.list(CacheRequest.CACHE_CONTROL)).has("no-store")) {
+            return "no_store";
+        }
+        return bypassed != null && bypassed.test(request) ? "rule" : null;
     }
 
     private static boolean isLookup(Method method) {
@@ -85,7 +93,11 @@ final class RouteCache implements Interceptor, ResponseFilter {
     }
 
     void count(Request request, CacheOutcome outcome) {
-        request.record(Objects.requireNonNull(counters.get(outcome)));
+        count(request, outcome, null);
+    }
+
+    private void count(Request request, CacheOutcome outcome, @Nullable String reason) {
+        request.record(Objects.requireNonNull(counters.get(outcome)), reason);
         store.counters.requests(outcome).increment();
     }
 

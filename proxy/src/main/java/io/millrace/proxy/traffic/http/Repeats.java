@@ -199,7 +199,7 @@ public final class Repeats implements Load.Waiter {
     }
 
     private boolean tryCounted(boolean allowed) {
-        policy().record(request, allowed);
+        policy().record(request, allowed, replays);
         if (allowed) {
             replays++;
         }

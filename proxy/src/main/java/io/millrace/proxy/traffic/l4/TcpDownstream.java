@@ -193,7 +193,7 @@ public final class TcpDownstream extends ProtocolConnection
     private void capture(boolean partial) {
         TapPoint taps = TapPoint.of(worker);
         if (taps.active() && (timeline == null || timeline.capture().closed())) {
-            InetSocketAddress from = client != null ? client.address() : socket.open() ? socket.remoteAddress() : null;
+            InetSocketAddress from = client != null ? client.address() : socket.remoteAddress();
             Capture.Arrival arrival = new Capture.Arrival(
                     owner().name(),
                     AccessRecord.Spoken.TCP,

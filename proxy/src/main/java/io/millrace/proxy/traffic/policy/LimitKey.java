@@ -49,15 +49,22 @@ public final class LimitKey {
             "What has its own limit: each client address (IPv6 by /64), the whole route or listener, or each value of"
                     + " a header, cookie, query parameter or claim. A request without that value counts by its address");
 
+    private final String reason;
     private final boolean wholeRoute;
     private final @Nullable LimitValue value;
     private final @Nullable String claim;
 
     /** {@code name} is that of the header, cookie, query parameter or claim, and null for the other keys. */
     public LimitKey(By by, @Nullable String name) {
+        reason = "by_" + by.name().toLowerCase(Locale.ROOT);
         wholeRoute = by == By.ROUTE;
         claim = by == By.CLAIM ? name : null;
         value = name == null || claim != null ? null : new LimitValue(by, name);
+    }
+
+    /** The logged reason of a request above the limit, such as {@code by_source}. */
+    public String reason() {
+        return reason;
     }
 
     /** The value of {@link #BY} in a limit's section, or its default. */

@@ -29,7 +29,7 @@ public final class Retries {
     }
 
     /** Counts a retry, or one that the count or the pool's retry budget did not allow. */
-    public void record(Request request, boolean allowed) {
-        request.record(allowed ? retried : exhausted);
+    public void record(Request request, boolean allowed, int done) {
+        request.record(allowed ? retried : exhausted, allowed ? null : done < count ? "budget" : "count");
     }
 }

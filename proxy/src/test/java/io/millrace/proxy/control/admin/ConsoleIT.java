@@ -123,6 +123,37 @@ public class ConsoleIT {
         }
     }
 
+    @Test
+    void tapsFromAPoolAndFromAProblemUntilTheDialogCloses() throws Exception {
+        browser.run("document.querySelector('[aria-label=\"Tap pool shop\"]').click()");
+        browser.await("document.querySelector('.tapped li')?.textContent.match(/200 served.*attempt.*shop.127/)");
+        browser.run("document.querySelector('dialog.tap').close()");
+        traffic.close();
+        one.refuse();
+        two.refuse();
+        backup.refuse();
+
+        String button =
+                "[...document.querySelectorAll('.finding button')].find(b => !b.hidden && b.textContent === 'Tap')";
+        browser.await(button);
+        browser.run(button + ".click()");
+        browser.await("document.querySelector('.tap [role=status]').textContent.startsWith('Showing')");
+        try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
+            client.send("GET /cart?token=secret HTTP/1.1\r\nHost: a\r\n\r\n");
+            browser.await(
+                    "document.querySelector('.tapped li')?.textContent.match(/503 failed.*token=[*].*connect_refused/)");
+        }
+        browser.photograph(PICTURES.resolve("tap.png"));
+        assertThat(barriers(browser)).isEmpty();
+        browser.look(360, 800, "dark");
+        browser.photograph(PICTURES.resolve("tap-narrow.png"));
+
+        browser.run("document.querySelector('dialog.tap').close()");
+        Await.until(
+                "the end of the tap",
+                () -> node.node().meters().get("millrace.tap.active").gauge().value() == 0);
+    }
+
     private String page() {
         return "http://127.0.0.1:" + node.admin().address().getPort() + "/";
     }

@@ -28,7 +28,7 @@ final class AccessList implements RequestFilter {
     @Override
     public Decision apply(Request request) {
         boolean passes = clients.contains(request.realClient().address().getAddress());
-        request.record(passes ? allowed : denied);
+        request.record(passes ? allowed : denied, passes ? null : "address");
         return passes ? Decision.CONTINUE : FORBIDDEN;
     }
 }

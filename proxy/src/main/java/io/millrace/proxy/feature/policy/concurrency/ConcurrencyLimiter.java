@@ -59,7 +59,7 @@ final class ConcurrencyLimiter implements RequestFilter {
             return Decision.CONTINUE;
         }
         if (retries == RETRY_MILLIS.length) {
-            request.record(rejected);
+            request.record(rejected, key.reason());
             return TOO_MANY;
         }
         Pause pause = request.pause(PAUSE_TIMEOUT_NANOS);

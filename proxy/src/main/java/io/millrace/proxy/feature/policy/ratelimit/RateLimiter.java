@@ -35,7 +35,7 @@ final class RateLimiter implements RequestFilter {
             request.record(allowed);
             return Decision.CONTINUE;
         }
-        request.record(rejected);
+        request.record(rejected, key.reason());
         return waitNanos <= SECOND_NANOS ? RETRY_IN_A_SECOND : tooManyRequests((waitNanos - 1) / SECOND_NANOS + 1);
     }
 

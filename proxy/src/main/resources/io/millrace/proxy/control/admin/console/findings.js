@@ -24,14 +24,16 @@ const STEERINGS = {
 };
 
 /**
- * @returns {{key, state, what, more, steering, show}[]} `steering` is what a button for it does, `show` the name of a pool to look at;
- *     either may be missing
+ * @returns {{key, state, what, more, steering, show, tap}[]} `steering` is what a button for it does, `show` the name of a pool to look at;
+ *     `tap` is the pool or listener whose requests show the problem. Each may be missing
  */
 export function findingsOf(picture) {
   const {items, omitted} = picture.problems;
   const found = items.map(({id, severity, text, pool, action}) => {
     const [, what, more = ''] = /^(.*?)(?:(?<=:) (.*))?$/s.exec(sentence(text));
-    return {key: id, state: STATES[severity] ?? 'warn', what, more, show: pool, steering: STEERINGS[action?.kind]?.(picture, action)};
+    const listener = /^listener:(\S+)/.exec(id)?.[1];
+    const tap = severity !== 'manual' && (pool ? {pool} : listener && {listener});
+    return {key: id, state: STATES[severity] ?? 'warn', what, more, show: pool, tap, steering: STEERINGS[action?.kind]?.(picture, action)};
   });
   return omitted > 0 ? [...found, {key: 'omitted', state: 'unknown', what: `${count(omitted)} more are not listed`, more: ''}] : found;
 }

@@ -94,9 +94,8 @@ export class Link {
     }
   }
 
-  order(path, body) {
-    return this.request(path, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body),
-      signal: AbortSignal.timeout(PATIENCE_MILLIS)});
+  order(path, body, signal = AbortSignal.timeout(PATIENCE_MILLIS)) {
+    return this.request(path, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body), signal});
   }
 
   /** The words for whom a client of a pool is bound to. */

@@ -17,6 +17,7 @@ import {OverloadView} from './overload.js';
 import {pictureOf} from './picture.js';
 import {ReloadPanel} from './reload.js';
 import {SteerDialog} from './steer.js';
+import {TapDialog} from './tap.js';
 import {TopView} from './top.js';
 import {TrafficView} from './traffic.js';
 
@@ -54,7 +55,9 @@ const steer = new SteerDialog(dialogs, async (path, order) => {
 });
 const newDrill = new DrillDialog(dialogs, api);
 const stopDrill = new StopDialog(dialogs, api);
-const orders = {steer: (steering) => steer.ask(steering), look: (pool) => traffic.look(pool)};
+const tap = new TapDialog(dialogs, (filters, signal) => link.order('tap', filters, signal));
+const orders = {steer: (steering) => steer.ask(steering), look: (pool) => traffic.look(pool),
+  tap: (scope, failuresOnly) => tap.open(scope, failuresOnly)};
 const traffic = new TrafficView(document.getElementById('traffic'), orders);
 const gtm = new GtmView(document.getElementById('traffic'), orders, api.get);
 const views = [top, new NowView(orders), traffic, gtm,

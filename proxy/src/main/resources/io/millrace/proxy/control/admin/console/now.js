@@ -60,8 +60,9 @@ class FindingView {
     this.what = el('strong');
     this.more = el('span');
     this.look = el('button', {type: 'button', on: {click: () => orders.look(this.finding.show)}}, 'Show');
+    this.tap = el('button', {type: 'button', on: {click: () => orders.tap(this.finding.tap, true)}}, 'Tap');
     this.steer = el('button', {type: 'button', on: {click: () => orders.steer(this.finding.steering)}});
-    this.element = el('li', {class: 'finding'}, this.sign, el('p', {}, this.what, ' ', this.more), el('div', {class: 'does'}, this.look, this.steer));
+    this.element = el('li', {class: 'finding'}, this.sign, el('p', {}, this.what, ' ', this.more), el('div', {class: 'does'}, this.look, this.tap, this.steer));
   }
 
   show(finding) {
@@ -71,6 +72,7 @@ class FindingView {
     say(this.what, finding.what);
     say(this.more, finding.more);
     this.look.hidden = !finding.show;
+    this.tap.hidden = !finding.tap;
     this.steer.hidden = !finding.steering;
     if (finding.steering) {
       say(this.steer, `${finding.steering.word} ${finding.steering.title}`);

@@ -201,14 +201,16 @@ class PoolLine {
     this.channel = el('div', {class: 'channel', role: 'img'});
     this.parts = new Following(this.channel, () => new ChannelPart());
     this.figures = new Figures();
+    this.tap = el('button', {type: 'button', on: {click: () => view.orders.tap({pool: view.shown.pool.name}, false)}}, 'Tap');
     this.element = el('tr', {class: 'pool'}, el('th', {scope: 'row', class: 'name'}, this.fold),
-      el('td', {class: 'goes', colspan: 2}, this.channel), this.figures.elements, el('td'));
+      el('td', {class: 'goes', colspan: 2}, this.channel), this.figures.elements, el('td', {class: 'act'}, this.tap));
   }
 
   show({pool}) {
     turn(this.sign, pool.state);
     mark(this.fold, 'aria-expanded', String(this.view.open));
     say(this.name, pool.name);
+    mark(this.tap, 'aria-label', `Tap pool ${pool.name}`);
     say(this.from, pool.from.length ? `from ${list(pool.from)}` : 'from nowhere');
     this.parts.show(pool.zones, (zone) => zone.name);
     mark(this.channel, 'aria-label', `Goes to ${list(pool.zones.filter(({share}) => share > 0).map(wordsOfShare), 10) || 'nobody'}`);

@@ -124,6 +124,23 @@ final class JwtAuthIT {
         return get("/", token).status();
     }
 
+    @Test
+    void theDefaultLogLineTellsAnExpiredTokenFromAWrongAudience() throws Exception {
+        node = TestNode.start(config("keys: \"" + url() + "\"").replaceFirst(", format: \".*\"", ""));
+        String expired = get("/", FIRST.token("{'iss':'me','aud':'till','exp':1}"))
+                .headers()
+                .get("x-request-id");
+        String foreign = get("/", FIRST.token("{'iss':'me','aud':'x','exp':9999999999}"))
+                .headers()
+                .get("x-request-id");
+        node.close();
+
+        assertThat(Files.readAllLines(directory.resolve("log")))
+                .satisfiesExactlyInAnyOrder(
+                        line -> assertThat(line).contains(expired, "auth_denied", "\"reason\":\"expired\""),
+                        line -> assertThat(line).contains(foreign, "auth_denied", "\"reason\":\"audience\""));
+    }
+
     private double failures() {
         return node.meter("millrace.jwt.keys.failures", "keys", url());
     }
