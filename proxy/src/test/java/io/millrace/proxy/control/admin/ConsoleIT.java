@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
@@ -129,9 +130,12 @@ public class ConsoleIT {
         browser.await("document.querySelector('.tapped li')?.textContent.match(/200 served.*attempt.*shop.127/)");
         browser.run("document.querySelector('dialog.tap').close()");
         traffic.close();
-        one.refuse();
-        two.refuse();
-        backup.refuse();
+        for (RecordingBackend backend : List.of(one, two, backup)) {
+            backend.refuse();
+            for (BackendConnection pooled : backend.connections()) {
+                pooled.close();
+            }
+        }
 
         String button =
                 "[...document.querySelectorAll('.finding button')].find(b => !b.hidden && b.textContent === 'Tap')";

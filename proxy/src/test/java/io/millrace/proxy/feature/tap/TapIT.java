@@ -156,6 +156,8 @@ final class TapIT {
         Run tap = new Run("tap --limit 4 --outcome refused,failed");
         send(request("/"));
         String denied = send(request("/denied")).fields().one("X-Request-Id");
+        send("OPTIONS * HTTP/1.0\r\n\r\n");
+        send(request("http://a?b"));
         String malformed = send("GET / HTTP/1.1\r\n\r\n").fields().one("X-Request-Id");
         String failed = send(request("/dead")).fields().one("X-Request-Id");
         try (RawClient plain = RawClient.connect(address("secure"))) {
@@ -262,6 +264,14 @@ final class TapIT {
         node.close();
         node = null;
         assertThat(tap.failure()).contains("has stopped");
+    }
+
+    @Test
+    void endsWithAnUpgrade() throws Exception {
+        Run tap = new Run("tap");
+        node.admin().release(message -> {});
+        assertThat(tap.failure()).contains("the node was upgraded");
+        awaitTaps(0);
     }
 
     private void awaitTaps(int count) {

@@ -85,13 +85,13 @@ const millis = (value) => `${value.toFixed(1)} ms`;
 
 function entry(request) {
   const rows = [
+    ['phase', request.phase],
+    ['why', join(': ', request.failure, request.reason, request.message)],
     ['from', join(', ', request.client, ...['user', 'listener', 'route'].map((name) => named(name, request[name])), named('id', request.requestId))],
     ['earlier', request.partial && join(', ', 'steps not recorded', named('endpoint', request.endpoint))],
     ...request.policies.map(({policy, outcome, reason}) => ['policy', join(': ', `${policy} ${outcome}`, reason)]),
     ...request.steps.map((step) => [step.endpoint ? 'attempt' : 'wait', stepText(step), step.failure || step.status >= 500]),
     ['omitted', request.omittedSteps && `${request.omittedSteps} steps before the last`],
-    ['phase', request.phase],
-    ['why', join(': ', request.failure, request.reason, request.message)],
     ['request', request.requestHeaders.join('\n')],
     ['response', request.responseHeaders.join('\n')],
   ];
