@@ -6,6 +6,7 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.admin.Admin;
@@ -23,6 +24,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -72,8 +74,12 @@ class AdminUpgradeIT {
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(path));
                 TransferChannel sending = TransferChannel.connect(path);
                 TransferChannel receiving = new TransferChannel(server.accept())) {
-            old.admin().offer(sending);
-            inheritance = Inheritance.of(List.of(receiving.receive()));
+            List<TransferMessage> offered = new ArrayList<>();
+            old.admin().offer(message -> {
+                sending.send(message);
+                offered.add(receiving.receive());
+            });
+            inheritance = Inheritance.of(offered);
         }
         ConfigReader.Valid read = (ConfigReader.Valid) ConfigReader.read("lb.yaml", text("after", after));
         admin = Admin.open(read.config(), inheritance);
