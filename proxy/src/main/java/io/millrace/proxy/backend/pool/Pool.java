@@ -364,6 +364,11 @@ public final class Pool {
         return places.get(endpoint);
     }
 
+    /** Returns null for the attempts at an earlier version's endpoints if all have left, so that a session applies again. */
+    public List<Endpoint> stillTried(List<Endpoint> tried) {
+        return tried == null || tried.stream().noneMatch(places::containsKey) ? null : tried;
+    }
+
     /** The tier in which it has {@code endpoint}. */
     public int tierOf(Endpoint endpoint) {
         return tiers[placeOf(endpoint)];

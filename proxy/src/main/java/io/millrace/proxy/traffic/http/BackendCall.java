@@ -118,13 +118,17 @@ public final class BackendCall {
 
     /** Finds the client's sticky session, and returns the request's key for a pool that hashes. */
     private long readAffinity(Pool chosen, RequestHead head, long nowNanos) {
-        KeyRule rule = chosen.keyRuleOrNull();
-        long key = rule == null ? 0 : RequestKey.of(rule, head, request.client());
+        long key = hashKey(chosen, head);
         bond.read(chosen, head, request.client(), nowNanos);
         if (request.trusted()) {
             bond.readForwarded(head);
         }
         return key;
+    }
+
+    private long hashKey(Pool chosen, RequestHead head) {
+        KeyRule rule = chosen.keyRuleOrNull();
+        return rule == null ? 0 : RequestKey.of(rule, head, request.client());
     }
 
     /** A reload or discovery has replaced the pool while the request had no endpoint. */
@@ -133,8 +137,12 @@ public final class BackendCall {
         current.load(worker).exchangeBegun();
         pool = current;
         recorder.pool(current);
-        bond.end();
-        search.usePool(current, readAffinity(current, request.head(), worker.nowNanos()));
+        if (bond.moveTo(current, worker.nowNanos())) {
+            search.usePool(current, hashKey(current, request.head()));
+        } else {
+            bond.end();
+            search.usePool(current, readAffinity(current, request.head(), worker.nowNanos()));
+        }
     }
 
     void skipConnectRetry() {

@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -26,6 +27,11 @@ final class CookieBond {
     private CookieAffinity affinity;
     private int found;
     private AffinityOutcome outcome;
+
+    /** A copy of the cookie's value for {@link #moveTo}, valid if {@link #hasToken}. Null until a request has one. */
+    private byte[] token;
+
+    private boolean hasToken;
 
     /** Whether the request has a cookie that names an endpoint of this pool. */
     static boolean isBound(CookieAffinity affinity, RequestHead head) {
@@ -47,6 +53,7 @@ final class CookieBond {
     boolean takeOut(CookieAffinity by, RequestHead head) {
         affinity = by;
         found = NONE;
+        hasToken = false;
         outcome = null;
         boolean some = false;
         for (int field = 0; field < head.fieldCount(); field++) {
@@ -69,13 +76,34 @@ final class CookieBond {
             }
             if (isOurs(b, at, end)) {
                 some = true;
-                found = found >= 0 ? found : affinity.tokens().find(b, at + affinity.name().length + 1, end);
+                lookUp(b, at + affinity.name().length + 1, end);
                 at = cut(head, field, at, end);
             } else {
                 at = HeadPart.afterSpaces(b, Math.min(end + 1, head.valueEnd(field)), head.valueEnd(field));
             }
         }
         return some;
+    }
+
+    private void lookUp(byte[] b, int from, int to) {
+        if (found < 0 && to - from == Tokens.LENGTH) {
+            token = token == null ? new byte[Tokens.LENGTH] : token;
+            System.arraycopy(b, from, token, 0, Tokens.LENGTH);
+            hasToken = true;
+            found = affinity.tokens().find(b, from, to);
+        }
+    }
+
+    /** Continues with the pool's next version. Returns false if that has another cookie. */
+    boolean moveTo(Pool next, CookieAffinity by) {
+        if (!Arrays.equals(affinity.name(), by.name())) {
+            return false;
+        }
+        pool = next;
+        affinity = by;
+        found = hasToken ? by.tokens().find(token, 0, Tokens.LENGTH) : NONE;
+        outcome = hasToken && found < 0 ? AffinityOutcome.IGNORED : null;
+        return true;
     }
 
     private boolean isOurs(byte[] b, int from, int to) {

@@ -94,11 +94,11 @@ final class Search implements EndpointSlot.Waiter {
      * @param hashKey by which the pool chooses, where it hashes
      */
     void begin(Pool searched, long hashKey, long nowNanos) {
+        tried = null;
         usePool(searched, hashKey);
         kind = searched.controlsOverload()
                 ? RequestKinds.of(owner.request.plan().label().hashCode() + RequestSampling.kind(exchange.head()))
                 : 0;
-        tried = null;
         lost = null;
         stayed = false;
         finder.begin();
@@ -113,6 +113,7 @@ final class Search implements EndpointSlot.Waiter {
     void usePool(Pool searched, long hashKey) {
         pool = searched;
         key = hashKey;
+        tried = searched.stillTried(tried);
     }
 
     Pool pool() {

@@ -360,6 +360,7 @@ public final class TcpDownstream extends ProtocolConnection
         endSession();
         session = null;
         pool = current;
+        tried = current.stillTried(tried);
         beginSession();
     }
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that follows a file. */
@@ -109,9 +110,26 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
                         .equals(wanted));
     }
 
+    private void awaitWaitingClient() {
+        Await.until(
+                "a waiting client",
+                () -> node.node()
+                                .inForce()
+                                .pools()
+                                .get(0)
+                                .counters()
+                                .connectsWaiting()
+                                .get()
+                        == 1);
+    }
+
     private WireResponse get() throws IOException {
+        return get("");
+    }
+
+    private WireResponse get(String headers) throws IOException {
         try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
-            return client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+            return client.exchange("GET / HTTP/1.1\r\nHost: a\r\n" + headers + "\r\n");
         }
     }
 
@@ -208,18 +226,33 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
         a.refuse();
         try (Background background = new Background()) {
             Future<WireResponse> waiting = background.start(this::get);
-            Await.until(
-                    "a waiting client",
-                    () -> node.node()
-                                    .inForce()
-                                    .pools()
-                                    .get(0)
-                                    .counters()
-                                    .connectsWaiting()
-                                    .get()
-                            == 1);
+            awaitWaitingClient();
             list(b);
             assertThat(waiting.get(30, TimeUnit.SECONDS).text()).isEqualTo("b");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"http | cookie: LB", "http | table: { on: { header: X-Id } }", "tcp | table: { on: source }"})
+    void aClientThatWaitsWhileThePoolChangesKeepsItsSession(String protocol, String affinity) throws Exception {
+        list(b);
+        start(
+                protocol.equals("tcp") ? protocol : "http, request-headers: { remove: [ X-Id ] }",
+                "balance: first-available, connect-retry: { window: 60s }, affinity: { " + affinity + " }");
+        String cookies = String.join("; ", get("X-Id: 7\r\n").fields().all("set-cookie"));
+        try (Background background = new Background();
+                RecordingBackend dead = RecordingBackend.start(BackendScript.silent())) {
+            dead.refuse();
+            list(dead);
+            awaitEndpoints(dead);
+            Future<WireResponse> waiting = background.start(() -> get("X-Id: 7\r\nCookie: " + cookies + "\r\n"));
+            awaitWaitingClient();
+
+            list(a, b);
+
+            assertThat(Background.result(waiting).text()).isEqualTo("b");
         }
     }
 

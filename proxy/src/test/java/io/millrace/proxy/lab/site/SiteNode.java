@@ -100,7 +100,7 @@ final class SiteNode implements Closeable {
     }
 
     Shell.Result upgrade() throws IOException, InterruptedException {
-        Shell.Result result = shell.attempt("exec \"$1\" upgrade \"$2\"", LAUNCHER, file);
+        Shell.Result result = shell.attempt("exec \"$1\" upgrade --timeout 5m \"$2\"", LAUNCHER, file);
         if (result.exit() == 0) {
             processes.add(ProcessHandle.of(UpgradeOutput.successorOf(process().pid(), result.output()))
                     .orElseThrow());
