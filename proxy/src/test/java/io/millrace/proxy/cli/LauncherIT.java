@@ -117,6 +117,31 @@ class LauncherIT {
     }
 
     @Test
+    void givesMavenTheJdkBehindAStub() throws Exception {
+        Path real = jdk("real jdk", "98");
+        maven("echo \"$JAVA_HOME\" >\"$TREE/given\"; exit 1");
+        Path stubs = Files.createDirectories(folder.resolve("usr/bin"));
+        script(stubs.resolve("java"), "exec '" + real + "/bin/java' \"$@\"");
+        script(stubs.resolve("javac"), "exit 0");
+        environment.remove("JAVA_HOME");
+        environment.put("PATH", stubs + ":" + environment.get("PATH"));
+
+        run(launcher, "demo");
+
+        assertThat(tree.resolve("given")).hasContent(real.toString());
+    }
+
+    @Test
+    void findsAJdkOfHomebrew() throws Exception {
+        build();
+        Path real = jdk("brew/opt/openjdk@98/libexec/openjdk.jdk/Contents/Home", "98");
+        Files.createSymbolicLink(folder.resolve("brew/opt/openjdk@98/bin"), real.resolve("bin"));
+        environment.put("HOMEBREW_PREFIX", folder.resolve("brew").toString());
+
+        assertThat(run(launcher).lines()).contains("java 98");
+    }
+
+    @Test
     void takesTheJavaItIsTold() throws Exception {
         build();
         Path told = jdk("told", "17.0.15");
@@ -572,6 +597,7 @@ class LauncherIT {
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"Nobody\"\nJAVA_VERSION=\"" + version + "\"\n");
         script(jdk.resolve("bin/javac"), "exit 0");
         script(jdk.resolve("bin/java"), """
+                if [[ $1 == -XshowSettings:properties ]]; then echo "    java.home = ${0%%/bin/java}" >&2; shift; fi
                 if [[ $1 == -version ]]; then echo 'openjdk version "%1$s" 2099-01-01' >&2; exit; fi
                 for option; do
                   case $option in
