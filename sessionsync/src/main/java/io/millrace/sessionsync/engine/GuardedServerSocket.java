@@ -28,7 +28,7 @@ import javax.net.ssl.SSLSocket;
  * <br>Why: the library accepts, shakes hands and reads the first bytes in one thread, so that one stranger who says nothing would keep
  * all others out.
  */
-final class GuardedServerSocket extends ServerSocket {
+final class GuardedServerSocket extends PausingServerSocket {
 
     static final int HANDSHAKES = 16;
     static final int HANDSHAKE_MILLIS = 2_000;
@@ -87,24 +87,14 @@ final class GuardedServerSocket extends ServerSocket {
             Socket plain;
             try {
                 plain = super.accept();
-            } catch (IOException e) {
-                pause();
-                continue;
+            } catch (IOException closed) {
+                return;
             }
             try {
                 handshakes.execute(() -> shakeHands(plain));
             } catch (RejectedExecutionException full) {
                 refuse(plain);
             }
-        }
-    }
-
-    /** Where there are no descriptors left, asking at once again would only burn the processor. */
-    private void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(isClosed() ? 0 : 10);
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -53,7 +53,7 @@ final class PeerSockets extends DefaultSocketFactory {
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
         return tlsOrNull == null
-                ? super.createServerSocket(service)
+                ? new PausingServerSocket()
                 : new GuardedServerSocket(() -> tlsOrNull, silenceMillis, tuning, counters);
     }
 }

@@ -109,7 +109,8 @@ public final class AdminServer implements AutoCloseable {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel server) {
-                        server.pipeline().addLast(acceptPause, new PacedReads(crew.turns()), limit);
+                        server.pipeline()
+                                .addLast(acceptPause, new AcceptBackoff(), new PacedReads(crew.turns()), limit);
                     }
                 })
                 .childOption(ChannelOption.AUTO_READ, false)
