@@ -18,6 +18,8 @@ public final class Features implements Extensions.Provider {
             // Features start in this order and stop in reverse.
             new io.millrace.proxy.feature.links.LinksFeature(),
             new io.millrace.proxy.feature.discovery.DiscoveryFeature(),
+            new io.millrace.proxy.feature.policy.auth.JwtFeature(),
+            // It binds ports, so it follows the features that wait for other services in a start.
             new io.millrace.proxy.feature.gtm.GtmFeature(),
             new io.millrace.proxy.feature.overload.OverloadFeature(),
             new io.millrace.proxy.feature.capacity.CapacityFeature(),
@@ -26,7 +28,6 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.otlp.OtlpFeature(),
             new io.millrace.proxy.feature.cache.CacheFeature(),
             new io.millrace.proxy.feature.acme.AcmeFeature(),
-            new io.millrace.proxy.feature.policy.auth.JwtFeature(),
             new io.millrace.proxy.feature.tap.TapFeature(),
             new io.millrace.proxy.feature.importer.ImportFeature(),
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestNode;
 import java.io.IOException;
@@ -67,6 +68,36 @@ class StartingPortsIT {
                                 .getBytes(StandardCharsets.US_ASCII));
                 start.get();
                 assertThat(statusLine(port)).isEqualTo("HTTP/1.1 204");
+            } finally {
+                start.get().stop(Duration.ZERO);
+            }
+        }
+    }
+
+    @Test
+    void refusesWhileKeysLoadAndAsksAgainOnceItServes() throws Exception {
+        int port = ReservedPort.next();
+        try (ServerSocket provider = new ServerSocket(0, 1, LOOPBACK)) {
+            provider.setSoTimeout(10_000);
+            FutureTask<Node> start =
+                    startInBackground(TestNode.config(1, """
+        listeners:
+          - name: web
+            bind: 127.0.0.1:%d
+            protocol: http
+            auth: { jwt: { issuer: id, audience: shop, keys: "http://127.0.0.1:%d/keys" } }
+            routes: [ { respond: { status: 204 } } ]
+        """.formatted(port, provider.getLocalPort())));
+            try (Socket query = provider.accept()) {
+                assertThat(Await.holdsWithin(Duration.ofMillis(200), start::isDone))
+                        .isFalse();
+                assertThat(statusLine(port)).isEqualTo("refused");
+                query.getOutputStream()
+                        .write("HTTP/1.1 503 X\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
+                start.get();
+                provider.accept().close();
+                assertThat(statusLine(port)).isEqualTo("HTTP/1.1 401");
             } finally {
                 start.get().stop(Duration.ZERO);
             }

@@ -46,7 +46,7 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
             new StateMessage<>("jwt-archive/1", KeyArchive.StoredKeys.class);
     private static final long MAX_CACHE_BYTES = 64L << 20;
 
-    /** How long the source has to withdraw restored keys before they are used. */
+    /** How long the source has to give the keys of a start, or to withdraw restored keys before they are used. */
     private static final long FIRST_READ_SECONDS = 3;
 
     /** Limited, because the other routes must serve, and the provider may be behind one of them. */
@@ -101,8 +101,10 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
         added.forEach(keys -> watched.put(keys.source(), keys));
         inherit();
         List<WatchedKeys> restored = added.stream().filter(this::restore).toList();
-        restored.forEach(WatchedKeys::refresh);
-        CompletableFuture.allOf(restored.stream().map(WatchedKeys::pendingRead).toArray(CompletableFuture<?>[]::new))
+        // A starting node refuses clients meanwhile, instead of making their tokens wait.
+        List<WatchedKeys> awaited = node.serving() || node.inheritance().waiting() ? restored : added;
+        awaited.forEach(WatchedKeys::refresh);
+        CompletableFuture.allOf(awaited.stream().map(WatchedKeys::pendingRead).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, FIRST_READ_SECONDS, TimeUnit.SECONDS)
                 .join();
         Runnable commit = () -> {
@@ -110,7 +112,7 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
             mismatches
                     .keySet()
                     .retainAll(configured.stream().map(AuthConfig.Jwt::rules).collect(Collectors.toSet()));
-            watched.values().stream().filter(keys -> !restored.contains(keys)).forEach(WatchedKeys::refresh);
+            watched.values().stream().filter(keys -> !awaited.contains(keys)).forEach(WatchedKeys::refresh);
             if (archive != null) {
                 archive.prune(sources.stream().map(KeySource::url).filter(Objects::nonNull));
             }
@@ -199,6 +201,8 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
     public void onStarted() {
         startedNanos = clock.getAsLong();
         sinceStart = node.inheritance().waiting() ? Set.of() : active;
+        // The provider may be behind one of the listeners, which were closed until now.
+        watched.values().stream().filter(WatchedKeys::failing).forEach(WatchedKeys::refresh);
     }
 
     @Override

@@ -163,6 +163,10 @@ final class WatchedKeys implements AutoCloseable {
         return running;
     }
 
+    boolean failing() {
+        return failure != null;
+    }
+
     private void read() {
         long delayNanos =
                 Math.min(RETRY.nanos(++failuresInARow), source.refresh().toNanos());
