@@ -3,15 +3,11 @@ package io.millrace.proxy.cli.upgrade;
 import io.millrace.proxy.net.loop.Transport;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** What must hold before a node starts a successor. */
 @NullMarked
 final class Preconditions {
-
-    private static final Set<String> CONTAINER_INITS =
-            Set.of("tini", "tini-static", "docker-init", "dumb-init", "catatonit", "sh", "ash", "dash", "bash");
 
     private static final long MIB = 1 << 20;
 
@@ -22,29 +18,19 @@ final class Preconditions {
 
     /** Refuses a process whose exit would end its successor too. */
     static void requireReplaceable(Map<String, String> environment) throws UpgradeFailure {
-        ProcessHandle self = ProcessHandle.current();
-        if (self.pid() == 1 || isFirstChildOfContainerInit(self)) {
+        ProcessAncestry self = ProcessAncestry.ofThisProcess();
+        if (self.endsContainer()) {
             throw new UpgradeFailure(
                     UpgradeProtocol.CANNOT_HAND_OVER,
                     "the node is the main process of a container, which would end with it;"
                             + " replace the container instead, one node at a time");
         }
-        if (String.valueOf(self.pid()).equals(environment.get("SYSTEMD_EXEC_PID"))
-                && !environment.containsKey("NOTIFY_SOCKET")) {
+        if (self.endsSystemdService(environment) && !environment.containsKey("NOTIFY_SOCKET")) {
             throw new UpgradeFailure(
                     UpgradeProtocol.CANNOT_HAND_OVER,
                     "systemd would stop the successor together with this process;"
                             + " set Type=notify in the unit and restart the service");
         }
-    }
-
-    /* Later children of an init are orphans that it has adopted. */
-    private static boolean isFirstChildOfContainerInit(ProcessHandle self) {
-        return CONTAINER_INITS.contains(KernelFiles.text(Path.of("/proc/1/comm")))
-                && self.parent()
-                        .filter(parent -> parent.pid() == 1)
-                        .filter(init -> init.children().allMatch(child -> child.pid() >= self.pid()))
-                        .isPresent();
     }
 
     static void requireEpoll(Transport transport) throws UpgradeFailure {
