@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "upgrade",
         description = {
-            "Replace the node that runs a file with a process of this installation, without losing connections.",
+            "Replace the node that runs a file with a process of this installation."
+                    + " Plain connections move to it, and the others drain.",
             "Run it as the node's user or as root. It exits with 0 only if the new process has taken over, and with 3"
                     + " if no running node can hand over."
         },
@@ -42,7 +43,7 @@ final class UpgradeCommand implements Callable<Integer> {
             names = "--drain",
             paramLabel = "TIME",
             description = "How long the old process serves the connections that cannot move"
-                    + " (default: node.shutdown-grace).")
+                    + " (default: node.shutdown-grace, and up to 1h while they carry data).")
     private @Nullable String drain;
 
     @Option(names = "--pid", paramLabel = "PID", description = "The node to upgrade, if several run the file.")

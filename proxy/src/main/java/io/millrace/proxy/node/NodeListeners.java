@@ -410,6 +410,17 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         }
     }
 
+    /** QUIC connections got their datagrams through the successor, so they are lost. */
+    @Override
+    public void onSuccessorExit() {
+        workers.onEach(worker -> worker.connections().forEach(connection -> {
+            if (connection.overQuic()) {
+                connection.abort();
+            }
+        }));
+        quic.close();
+    }
+
     /** Stops accepting, and asks every connection to close after its current work. */
     void shutDown() {
         sockets().forEach(BoundSocket::shut);

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,8 @@ final class Predecessor {
 
     private static final Duration QUICK_ROUND = Duration.ofMillis(10);
     private static final Duration SLOW_ROUND = Duration.ofMillis(100);
+
+    private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private interface Step {
         void run(UpgradePart part, TransferSink successor) throws IOException;
@@ -151,16 +155,57 @@ final class Predecessor {
     }
 
     /** Serves the connections that stay here until they have ended, the time is over or a stop is asked for. */
-    void drain(Duration limit, Future<?> stop) throws InterruptedException {
-        LOG.info("draining {} connections for up to {} s", node.admission().open(), limit.toSeconds());
+    void drain(DrainLimits limits, Future<?> stop) throws InterruptedException {
+        LOG.info("draining {} connections for {}", node.admission().open(), limits.describe());
+        List<IdleSweep> sweeps = Stream.generate(() -> new IdleSweep(limits))
+                .limit(node.context().workers().count())
+                .toList();
+        long graceNanos = limits.grace().toNanos();
+        long limitNanos = limits.longest().toNanos();
+        long nextSweepNanos = 0;
+        boolean overtime = false;
+        boolean alone = false;
         long beganNanos = NanoClock.now();
         for (boolean last = false; !last; ) {
             long elapsedNanos = NanoClock.now() - beganNanos;
             Handover.pause(elapsedNanos < QUICK_ROUNDS_NANOS ? QUICK_ROUND : SLOW_ROUND);
-            last = node.admission().open() == 0 || elapsedNanos >= limit.toNanos() || stop.isDone();
+            if (limits.extended() && elapsedNanos >= nextSweepNanos) {
+                nextSweepNanos = elapsedNanos + SWEEP_NANOS;
+                closeIdle(sweeps, elapsedNanos);
+                if (!overtime && elapsedNanos >= graceNanos) {
+                    overtime = true;
+                    announceOvertime();
+                }
+            }
+            if (!alone && !successor.alive()) {
+                alone = true;
+                successorLost = true;
+                parts.forEach(UpgradePart::onSuccessorExit);
+                limitNanos = Math.min(limitNanos, elapsedNanos + graceNanos);
+            }
+            last = node.admission().open() == 0 || elapsedNanos >= limitNanos || stop.isDone();
             if (!successorLost) {
                 runAll(UpgradePart::whileDraining);
             }
+        }
+    }
+
+    private void closeIdle(List<IdleSweep> sweeps, long elapsedNanos) {
+        AtomicInteger closed = new AtomicInteger();
+        node.context()
+                .workers()
+                .onEach(worker -> closed.addAndGet(sweeps.get(worker.index()).run(worker, elapsedNanos)));
+        if (closed.get() > 0) {
+            LOG.info("draining: closed {} connections that carried no data", closed);
+        }
+    }
+
+    private void announceOvertime() {
+        try {
+            successor.within(successorLost ? Duration.ZERO : MAX_RELEASE);
+            successor.send(TransferMessage.of(UpgradeProtocol.OVERTIME));
+        } catch (IOException gone) {
+            successorLost = true;
         }
     }
 

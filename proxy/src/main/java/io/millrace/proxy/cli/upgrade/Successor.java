@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
@@ -34,7 +35,9 @@ final class Successor {
 
     private final TransferChannel channel;
     private final long predecessorPid;
-    private final CompletableFuture<Void> predecessorExit = new CompletableFuture<>();
+    private final Optional<ProcessHandle> predecessor;
+    private final CompletableFuture<Void> graceOver = new CompletableFuture<>();
+    private volatile boolean overtime;
     private Inheritance inheritance = Inheritance.none();
 
     Successor(Path socket) throws IOException {
@@ -42,6 +45,7 @@ final class Successor {
         try {
             channel.timeout(NO_LIMIT);
             predecessorPid = channel.peer().pid();
+            predecessor = ProcessHandle.of(predecessorPid);
             Greeting greeting = Greeting.of(channel.receive());
             channel.send(TransferMessage.of(UpgradeProtocol.SUCCESSOR, out -> out.writeInt(UpgradeProtocol.VERSION)));
             LOG.debug("taking over from process {}, Millrace {}", predecessorPid, greeting.release());
@@ -55,8 +59,14 @@ final class Successor {
         return predecessorPid;
     }
 
-    CompletableFuture<Void> predecessorExit() {
-        return predecessorExit;
+    /** Completes when the predecessor has ended, or has used up its grace period. */
+    CompletableFuture<Void> graceOver() {
+        return graceOver;
+    }
+
+    /** Stops a predecessor that drains beyond its grace period, and returns whether there was one. */
+    boolean endOvertime() {
+        return overtime && predecessor.map(ProcessHandle::destroy).orElse(false);
     }
 
     /** Reports that this process has warmed up, and takes the offer. */
@@ -124,6 +134,9 @@ final class Successor {
         try {
             channel.timeout(NO_LIMIT);
             channel.send(TransferMessage.of(UpgradeProtocol.DONE));
+            receiveUntil(UpgradeProtocol.OVERTIME, parts);
+            overtime = true;
+            graceOver.complete(null);
             while (true) {
                 deliver(channel.receive(), parts);
             }
@@ -136,7 +149,8 @@ final class Successor {
 
     private void disconnect() {
         channel.close();
-        predecessorExit.complete(null);
+        overtime = false;
+        graceOver.complete(null);
     }
 
     private void receiveUntil(TransferMessage.Kind end, List<UpgradePart> parts) throws IOException {

@@ -57,6 +57,10 @@ final class SuccessorProcess implements TransferSink {
         var unused = process.onExit().thenRun(() -> connection.completeExceptionally(new IOException("it has ended")));
     }
 
+    boolean alive() {
+        return process.isAlive();
+    }
+
     long pid() {
         return pid;
     }

@@ -52,7 +52,7 @@ public final class UpgradeClient {
      * Returns the exit code.
      *
      * @param command starts the new Millrace
-     * @param drain null for the node's shutdown grace
+     * @param drain null for the default limits
      */
     public int run(List<String> command, Duration timeout, @Nullable Duration drain, PrintWriter out, PrintWriter err) {
         Map<String, String> passedOn = new HashMap<>(environment);

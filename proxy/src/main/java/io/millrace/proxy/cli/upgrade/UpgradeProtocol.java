@@ -46,6 +46,9 @@ final class UpgradeProtocol {
     static final TransferMessage.Kind PAUSED = new TransferMessage.Kind("paused");
     static final TransferMessage.Kind RELEASED = new TransferMessage.Kind("released");
 
+    /** To the successor: the grace period of the drain is over, so the next upgrade may end the sender. */
+    static final TransferMessage.Kind OVERTIME = new TransferMessage.Kind("drain-overtime/1");
+
     /** The exit code when no running node can hand over, so that a restart is the alternative. */
     static final int CANNOT_HAND_OVER = 3;
 
@@ -75,7 +78,7 @@ final class UpgradeProtocol {
     /**
      * @param command starts Millrace; the node adds its own arguments
      * @param environment the variables to add to those of the node
-     * @param drain null for the node's shutdown grace
+     * @param drain null for the default {@link DrainLimits}
      */
     record Request(
             List<String> command,

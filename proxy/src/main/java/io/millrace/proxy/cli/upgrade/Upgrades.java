@@ -16,7 +16,6 @@ import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.node.reload.Reloads;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -202,14 +201,18 @@ public final class Upgrades implements AutoCloseable {
         }
         long successor = predecessor.successor().pid();
         systemd.replacedBy(successor);
-        Duration drain = Objects.requireNonNullElse(
+        if (asSuccessor != null && asSuccessor.endOvertime()) {
+            asked.progress("stopped process " + asSuccessor.predecessorPid()
+                    + " of the last upgrade, which was still draining");
+        }
+        DrainLimits drain = DrainLimits.of(
                 asked.request().drain(), node.inForce().config().node().shutdownGrace());
         try {
             predecessor.release();
             closeSocket();
             if (node.admission().open() > 0) {
-                asked.progress("connections that cannot move yet: %d; the old process serves them for up to %d s"
-                        .formatted(node.admission().open(), drain.toSeconds()));
+                asked.progress("connections that cannot move yet: %d; the old process serves them for %s"
+                        .formatted(node.admission().open(), drain.describe()));
             }
             asked.finish(
                     ExitCode.FINE,
@@ -244,7 +247,7 @@ public final class Upgrades implements AutoCloseable {
         if (asSuccessor == null) {
             Preconditions.requireReplaceable(environment);
         } else {
-            awaitExit(asSuccessor, asked);
+            awaitGrace(asSuccessor, asked);
         }
         requireSettled(reloads);
         Preconditions.requireMemory();
@@ -259,13 +262,13 @@ public final class Upgrades implements AutoCloseable {
     }
 
     /** At most one old process drains at a time. */
-    private void awaitExit(Successor self, Command asked) throws UpgradeFailure, InterruptedException {
-        if (self.predecessorExit().isDone()) {
+    private void awaitGrace(Successor self, Command asked) throws UpgradeFailure, InterruptedException {
+        if (self.graceOver().isDone()) {
             return;
         }
         asked.progress("waiting for process " + self.predecessorPid() + " of the last upgrade to finish draining");
         try {
-            CompletableFuture.anyOf(self.predecessorExit(), stop)
+            CompletableFuture.anyOf(self.graceOver(), stop)
                     .get(asked.request().timeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             throw new UpgradeFailure("process " + self.predecessorPid()

@@ -33,6 +33,9 @@ public interface UpgradePart {
     /** Sends what has come up since the release. Called every 10 to 100 ms until the old process exits. */
     default void whileDraining(TransferSink successor) throws IOException {}
 
+    /** The successor has exited: frees the ports that a new start needs. Called once at most. */
+    default void onSuccessorExit() {}
+
     /**
      * Takes a message of the other process after the offer. Descriptors that it does not take are closed.
      *

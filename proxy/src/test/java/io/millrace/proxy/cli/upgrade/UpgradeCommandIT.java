@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.proxy.cli.Commands;
@@ -12,6 +13,7 @@ import io.millrace.proxy.testing.NotifySocket;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,6 +31,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +45,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades of real processes: the ways in which a successor can fail, and the refusals. */
 @Tag("lab")
@@ -60,6 +68,7 @@ final class UpgradeCommandIT {
     private InetSocketAddress web;
     private Path file;
     private String config;
+    private Duration drain = BOUND;
 
     @BeforeEach
     void writeFile() throws IOException {
@@ -135,7 +144,7 @@ final class UpgradeCommandIT {
     private Outcome upgrade(List<String> command, Duration timeout) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        int exitCode = new UpgradeClient(file, null, environment).run(command, timeout, BOUND, out, out);
+        int exitCode = new UpgradeClient(file, null, environment).run(command, timeout, drain, out, out);
         Matcher started = Pattern.compile("started process (\\d+)").matcher(text.toString());
         if (started.find()) {
             ProcessHandle.of(Long.parseLong(started.group(1))).ifPresent(processes::add);
@@ -349,5 +358,83 @@ final class UpgradeCommandIT {
                         "http://a/")
                 .start();
         return new String(curl.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    @Tag("upgrade")
+    void aNodeBelowTheEntryScriptsOfAContainerRefuses() throws Exception {
+        assumeTrue(KernelFiles.uid("self") == 0, "needs root");
+        Path script = Files.writeString(directory.resolve("entry"), "#!/bin/sh\n\"$@\"\nexit\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        start(Map.of(), "unshare", "--pid", "--mount-proc", "--kill-child", script.toString(), script.toString());
+
+        assertFailed(upgrade(), 3, "main process of a container");
+    }
+
+    @ParameterizedTest
+    @Tag("upgrade")
+    @ValueSource(strings = {"response", "upgrade", "stop", "explicit limit"})
+    void aBusyConnectionOutlastsTheGracePeriodUntil(String end) throws Exception {
+        Files.writeString(file, config.replace("shutdown-grace: 5m", "shutdown-grace: 2s"));
+        drain = end.equals("explicit limit") ? Duration.ofSeconds(2) : null;
+        Process old = start(Map.of());
+        ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+        try (RawClient busy = RawClient.connect(web);
+                RawClient idle = RawClient.connect(web)) {
+            idle.sendSeen("GET / HTTP/1.1\r\n");
+            busy.sendSeen("GET / HTTP/1.1\r\nHost: a\r\nLong: ");
+            Future<?> sending = sender.scheduleWithFixedDelay(
+                    () -> assertThatNoException().isThrownBy(() -> busy.send("a")), 0, 100, TimeUnit.MILLISECONDS);
+            assertThat(upgrade().exitCode()).as(this::log).isZero();
+            ProcessHandle successor = processes.get(processes.size() - 1);
+            if (drain == null) {
+                Await.until(BOUND, this::log, () -> log().contains("closed 1 connections that carried no data"));
+                assertFailed(upgrade(List.of("false"), BOUND), 1, "the successor exited");
+                assertThat(sending).isNotDone();
+            }
+
+            switch (end) {
+                case "response" -> {
+                    sending.cancel(false);
+                    assertThat(sender.submit(() -> busy.exchange("\r\n\r\n"))
+                                    .get()
+                                    .text())
+                            .isEqualTo("hello");
+                }
+                case "upgrade" ->
+                    assertThat(upgrade().text()).contains("stopped process " + old.pid(), "upgraded: process");
+                case "stop" -> successor.destroy();
+                default -> {}
+            }
+
+            assertThat(old.onExit()).succeedsWithin(BOUND).returns(0, Process::exitValue);
+        } finally {
+            sender.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("upgrade")
+    void aNodeWithHttp3StartsAgainWhileTheOldProcessDrains() throws Exception {
+        Certificates.write(directory, "site", Certificates.ecdsa("localhost"));
+        Files.writeString(
+                file,
+                config.replace(
+                        "listeners: [",
+                        "listeners: [ { name: quic, bind: '127.0.0.1:" + ReservedPort.next()
+                                + "', protocol: https, http3: on,"
+                                + " pool: p, tls: { certificates: [ { certificate: site.pem, key: site.key } ] } },"));
+        start(Map.of());
+        try (RawClient slow = RawClient.connect(web)) {
+            slow.sendSeen("GET / HTTP/1.1\r\n");
+            assertThat(upgrade().exitCode()).as(this::log).isZero();
+            ProcessHandle successor = processes.get(processes.size() - 1);
+            successor.destroyForcibly();
+            assertThat(successor.onExit()).succeedsWithin(BOUND);
+
+            start(Map.of());
+
+            assertThat(slow.exchange("Host: a\r\n\r\n").text()).isEqualTo("hello");
+        }
     }
 }

@@ -1,0 +1,43 @@
+package io.millrace.proxy.cli.upgrade;
+
+import io.millrace.proxy.net.loop.ConnectionStatus;
+import io.millrace.proxy.net.loop.DownstreamConnection;
+import io.millrace.proxy.net.loop.Worker;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Closes the connections of one draining worker that no longer carry data. Threading: that worker. */
+@NullMarked
+final class IdleSweep {
+    private record Seen(long bytes, long closeAtNanos) {}
+
+    private final DrainLimits limits;
+    private Map<DownstreamConnection, Seen> seen = Map.of();
+
+    IdleSweep(DrainLimits limits) {
+        this.limits = limits;
+    }
+
+    /** Returns how many it has closed. */
+    int run(Worker worker, long elapsedNanos) {
+        Map<DownstreamConnection, Seen> next = new HashMap<>();
+        List<DownstreamConnection> idle = new ArrayList<>();
+        worker.connections().forEach(connection -> {
+            ConnectionStatus status = connection.status();
+            long bytes = status.receivedBytes() + status.sentBytes();
+            Seen last =
+                    seen.getOrDefault(connection, new Seen(bytes, limits.grace().toNanos()));
+            Seen now = bytes == last.bytes() ? last : new Seen(bytes, limits.closeAtNanos(elapsedNanos));
+            next.put(connection, now);
+            if (elapsedNanos >= now.closeAtNanos()) {
+                idle.add(connection);
+            }
+        });
+        seen = next;
+        idle.forEach(DownstreamConnection::abort);
+        return idle.size();
+    }
+}
