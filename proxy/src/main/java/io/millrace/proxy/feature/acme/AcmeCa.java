@@ -25,8 +25,25 @@ interface AcmeCa {
     record OrderRequest(
             String name, AccountKey account, @Nullable X509Certificate replaces, int refusals) {}
 
-    /** Gets a new certificate. {@code present} returns when all nodes answer the challenge. */
-    KeyedChain order(OrderRequest request, Consumer<Challenge> present) throws OrderException;
+    /** What a poll has found. */
+    sealed interface Progress {}
+
+    record Done(KeyedChain certificate) implements Progress {}
+
+    /** @param retryAfterMillis the wall time that the CA has asked to wait for; 0 for none */
+    record Waiting(String reason, long retryAfterMillis) implements Progress {}
+
+    /**
+     * Creates an order, has its name validated, and returns its URL.
+     *
+     * @param registered gets the account if the CA was asked for its URL
+     * @param present returns when all nodes answer the challenge
+     */
+    String order(OrderRequest request, Consumer<AccountKey> registered, Consumer<Challenge> present)
+            throws OrderException;
+
+    /** Takes the order as far as it goes without waiting. Throws only if the order is lost. */
+    Progress poll(String name, AccountKey account, PendingOrder order) throws OrderException;
 
     /** Null if the CA has no renewal information. */
     @Nullable

@@ -4,9 +4,11 @@ import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.io.IOException;
+import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.CertPathBuilderException;
@@ -17,15 +19,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.AcmeJsonResource;
 import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Certificate;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Order;
-import org.shredzone.acme4j.PollableResource;
 import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
@@ -43,8 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CA of an {@code acme} section, through acme4j. Threading: one thread at a time. Limits: {@link #MAX_WAIT} for
- * each step of an order.
+ * The CA of an {@code acme} section, through acme4j. Threading: any. Limits: {@link #MAX_WAIT} for a validation.
  */
 @NullMarked
 final class AcmeClient implements AcmeCa {
@@ -52,6 +57,7 @@ final class AcmeClient implements AcmeCa {
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final long FIRST_POLL_MILLIS = 250;
     private static final long MAX_POLL_MILLIS = 4_000;
+    private static final int MAX_FAILED_POLLS = 3;
     private static final String ERROR_PREFIX = "urn:ietf:params:acme:error:";
 
     private final AcmeConfig config;
@@ -66,7 +72,8 @@ final class AcmeClient implements AcmeCa {
     }
 
     @Override
-    public KeyedChain order(OrderRequest request, Consumer<Challenge> present) throws OrderException {
+    public String order(OrderRequest request, Consumer<AccountKey> registered, Consumer<Challenge> present)
+            throws OrderException {
         String name = request.name();
         String owner = textOwner.apply(name);
         List<Challenge.Type> types = new ArrayList<>(name.startsWith("*.") ? List.of() : config.challenges());
@@ -81,37 +88,61 @@ final class AcmeClient implements AcmeCa {
         BoundedProvider provider = new BoundedProvider(http, config.trusted());
         boolean ordered = false;
         try {
-            Order order = newOrder(
-                    login(
-                            provider.newSession(config.directory()),
-                            request.account().parse()),
-                    request);
+            Order order = create(provider.newSession(config.directory()), request, registered);
             ordered = true;
             for (Authorization authorization : order.getAuthorizations()) {
                 if (authorization.getStatus() != Status.VALID) {
-                    validate(authorization, name, types, owner, present);
+                    validate(provider, authorization, name, types, owner, present);
                 }
             }
-            return finish(order, name);
-        } catch (AcmeException | GeneralSecurityException | RuntimeException e) {
+            return order.getLocation().toString();
+        } catch (AcmeException | GeneralSecurityException | IOException | RuntimeException e) {
             throw new OrderException(
                     describe(e), ordered || e instanceof AcmeServerException, provider.retryAfterMillis());
         }
     }
 
+    /** Asks for the account's URL only if none is stored, or the CA does not accept the stored one. */
+    private Order create(Session session, OrderRequest request, Consumer<AccountKey> registered)
+            throws AcmeException, GeneralSecurityException, IOException {
+        AccountKey account = request.account();
+        if (account.url() != null) {
+            try {
+                return newOrder(login(session, account), request);
+            } catch (AcmeServerException e) {
+                if (!isOfType(e, "accountDoesNotExist", "unauthorized", "malformed")) {
+                    throw e;
+                }
+            }
+        }
+        Login login = register(session, account.parse());
+        registered.accept(account.withUrl(login.getAccountLocation().toString()));
+        return newOrder(login, request);
+    }
+
+    private Login login(Session session, AccountKey account)
+            throws AcmeException, GeneralSecurityException, IOException {
+        return account.url() == null
+                ? register(session, account.parse())
+                : session.login(URI.create(account.url()).toURL(), account.parse());
+    }
+
+    /** Some CAs require the contact even in a look-up. */
+    private AccountBuilder accountRequest(KeyPair key) {
+        AccountBuilder account = new AccountBuilder().useKeyPair(key);
+        return config.email() == null ? account : account.addEmail(config.email());
+    }
+
     /** Looks for the account first, because a CA may accept an external account binding only once. */
-    private Login login(Session session, KeyPair key) throws AcmeException {
+    private Login register(Session session, KeyPair key) throws AcmeException {
         try {
-            return new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(session);
+            return accountRequest(key).onlyExisting().createLogin(session);
         } catch (AcmeServerException e) {
-            if (!isOfType(e, "accountDoesNotExist")) {
+            if (!isOfType(e, "accountDoesNotExist", "externalAccountRequired")) {
                 throw e;
             }
         }
-        AccountBuilder account = new AccountBuilder().useKeyPair(key).agreeToTermsOfService();
-        if (config.email() != null) {
-            account.addEmail(config.email());
-        }
+        AccountBuilder account = accountRequest(key).agreeToTermsOfService();
         AcmeConfig.ExternalAccount external = config.externalAccount();
         if (external != null) {
             account.withKeyIdentifier(external.keyId(), external.hmacKey()).withMacAlgorithm("HS256");
@@ -121,8 +152,18 @@ final class AcmeClient implements AcmeCa {
         return login;
     }
 
-    private static boolean isOfType(AcmeServerException e, String type) {
-        return e.getType().toString().equals(ERROR_PREFIX + type);
+    private static boolean isOfType(AcmeServerException e, String... types) {
+        return Stream.of(types).anyMatch(type -> e.getType().toString().equals(ERROR_PREFIX + type));
+    }
+
+    /** Whether the request that has just failed may succeed within {@code millis}. */
+    private static boolean isTemporary(Exception e, BoundedProvider provider, long millis) {
+        int status = provider.status();
+        boolean temporary = status >= 500
+                || status == 429
+                || (e instanceof AcmeNetworkException && status != 404)
+                || (e instanceof AcmeServerException refusal && isOfType(refusal, "badNonce"));
+        return temporary && provider.retryAfterMillis() - WallClock.source().millis() <= millis;
     }
 
     /** A CA refuses {@code replaces} if an earlier attempt has used it, or if the certificate is another account's. */
@@ -148,6 +189,7 @@ final class AcmeClient implements AcmeCa {
     }
 
     private static void validate(
+            BoundedProvider provider,
             Authorization authorization,
             String name,
             List<Challenge.Type> types,
@@ -169,29 +211,137 @@ final class AcmeClient implements AcmeCa {
                     case TLS_ALPN_01 -> new Challenge(type, name, token, digest);
                     case DNS_01 -> new Challenge(type, Objects.requireNonNull(owner), token, digest);
                 });
-        if (offered.getStatus() == Status.PENDING) {
-            offered.trigger();
-        }
-        if (await(authorization, Status.PENDING, type.word()) != Status.VALID) {
-            offered.fetch();
-            throw new AcmeException(type.word() + " failed: "
-                    + offered.getError()
-                            .map(Problem::toString)
-                            .orElse("the authorization is " + authorization.getStatus()));
-        }
+        awaitValidation(provider, authorization, offered, name);
         LOG.info("acme: {} validated by {}", name, type.word());
     }
 
-    private static KeyedChain finish(Order order, String name) throws AcmeException {
-        KeyPair key = AcmeKeys.generate();
-        if (await(order, Status.PENDING, "the order") == Status.READY) {
+    /** Triggers the challenge, and polls no faster than {@code Retry-After}. */
+    private static void awaitValidation(
+            BoundedProvider provider, Authorization authorization, TokenChallenge offered, String name)
+            throws AcmeException {
+        long deadlineNanos = NanoClock.now() + MAX_WAIT.toNanos();
+        TokenChallenge challenge = offered;
+        boolean triggered = false;
+        boolean reported = false;
+        boolean current = true;
+        int failures = 0;
+        for (long pauseMillis = FIRST_POLL_MILLIS; ; pauseMillis = Math.min(2 * pauseMillis, MAX_POLL_MILLIS)) {
+            long retryAfterMillis;
+            try {
+                // A trigger that has timed out may have arrived, so a poll comes before the next one.
+                if (!triggered && current && challenge.getStatus() == Status.PENDING) {
+                    challenge.trigger();
+                    triggered = true;
+                }
+                retryAfterMillis = fetch(authorization);
+                current = true;
+                if (authorization.getStatus() == Status.VALID) {
+                    return;
+                }
+                challenge = authorization
+                        .<TokenChallenge>findChallenge(offered.getType())
+                        .orElse(challenge);
+                requireUndecided(authorization, challenge);
+                if (!reported && challenge.getError().isPresent()) {
+                    reported = true;
+                    LOG.warn(
+                            "acme: the CA is retrying the validation of {}: {}",
+                            name,
+                            Harmless.line(challenge.getError().orElseThrow().toString()));
+                }
+            } catch (AcmeException e) {
+                if (++failures == MAX_FAILED_POLLS || !isTemporary(e, provider, millisUntil(deadlineNanos))) {
+                    throw e;
+                }
+                current = false;
+                retryAfterMillis = provider.retryAfterMillis();
+            }
+            long leftMillis = millisUntil(deadlineNanos);
+            if (leftMillis <= 0) {
+                throw new AcmeException(offered.getType() + " is still pending after " + MAX_WAIT.toMinutes()
+                        + " minutes"
+                        + challenge.getError().map(error -> ": " + error).orElse(""));
+            }
+            pause(Math.min(
+                    Math.max(pauseMillis, retryAfterMillis - WallClock.source().millis()), leftMillis));
+        }
+    }
+
+    /**
+     * Some CAs leave the authorization pending after a failure. A challenge with an error can still succeed only while
+     * it is processing (RFC 8555, section 8.2).
+     */
+    private static void requireUndecided(Authorization authorization, TokenChallenge challenge) throws AcmeException {
+        if (authorization.getStatus() != Status.PENDING
+                || challenge.getStatus() == Status.INVALID
+                || (challenge.getStatus() == Status.PENDING
+                        && challenge.getError().isPresent())) {
+            if (challenge.getError().isEmpty()) {
+                challenge.fetch();
+            }
+            throw new AcmeException(challenge.getType() + " failed: "
+                    + challenge
+                            .getError()
+                            .map(Problem::toString)
+                            .orElse("the authorization is " + authorization.getStatus()));
+        }
+    }
+
+    private static long millisUntil(long deadlineNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - NanoClock.now());
+    }
+
+    private static void pause(long millis) throws AcmeException {
+        try {
+            Handover.pause(Duration.ofMillis(millis));
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+            throw new AcmeException("interrupted");
+        }
+    }
+
+    @Override
+    public Progress poll(String name, AccountKey account, PendingOrder pending) throws OrderException {
+        BoundedProvider provider = new BoundedProvider(http, config.trusted());
+        try {
+            Login login = login(provider.newSession(config.directory()), account);
+            return advance(login.bindOrder(URI.create(pending.url()).toURL()), name, pending.key());
+        } catch (AcmeException | GeneralSecurityException | IOException | RuntimeException e) {
+            if (isTemporary(e, provider, PendingOrder.MAX_PAUSE_MILLIS)) {
+                return new Waiting(describe(e), provider.retryAfterMillis());
+            }
+            throw new OrderException(describe(e), true, provider.retryAfterMillis());
+        }
+    }
+
+    private static Progress advance(Order order, String name, KeyPair key) throws AcmeException {
+        long retryAfterMillis = fetch(order);
+        if (order.getStatus() == Status.READY) {
             order.execute(key);
+            retryAfterMillis = fetch(order);
         }
-        if (await(order, Status.PROCESSING, "the order") != Status.VALID) {
+        if (order.getStatus() == Status.VALID) {
+            return new Done(download(order.getCertificate(), name, key));
+        }
+        String status = Words.word(order.getStatus());
+        if (!Set.of(Status.PENDING, Status.READY, Status.PROCESSING).contains(order.getStatus())) {
             throw new AcmeException("the order failed: "
-                    + order.getError().map(Problem::toString).orElse("it is " + order.getStatus()));
+                    + order.getError().map(Problem::toString).orElse("it is " + status));
         }
-        KeyedChain issued = new KeyedChain(order.getCertificate().getCertificateChain(), key.getPrivate());
+        if (order.getExpires().filter(WallClock.source().instant()::isAfter).isPresent()) {
+            throw new AcmeException("the order has expired while it was " + status);
+        }
+        return new Waiting("the order is still " + status, retryAfterMillis);
+    }
+
+    /** Returns the wall time of the response's {@code Retry-After}; 0 for none. */
+    private static long fetch(AcmeJsonResource resource) throws AcmeException {
+        return resource.fetch().map(Instant::toEpochMilli).orElse(0L);
+    }
+
+    private static KeyedChain download(Certificate certificate, String name, KeyPair key) throws AcmeException {
+        certificate.download();
+        KeyedChain issued = new KeyedChain(certificate.getCertificateChain(), key.getPrivate());
         if (issued.chain().isEmpty() || !issued.isFor(name)) {
             throw new AcmeException("the CA has sent a certificate for another name or key");
         }
@@ -201,31 +351,6 @@ final class AcmeClient implements AcmeCa {
                     "the CA has sent a certificate that expired on " + expires + "; check this machine's clock");
         }
         return issued;
-    }
-
-    /** Polls while a resource has a status, no faster than its {@code Retry-After}, and returns the next status. */
-    private static Status await(PollableResource resource, Status passing, String what) throws AcmeException {
-        long leftMillis = MAX_WAIT.toMillis();
-        for (long pauseMillis = FIRST_POLL_MILLIS; ; pauseMillis = Math.min(2 * pauseMillis, MAX_POLL_MILLIS)) {
-            long askedMillis = resource.fetch()
-                    .map(at -> at.toEpochMilli() - WallClock.source().millis())
-                    .orElse(0L);
-            if (resource.getStatus() != passing) {
-                return resource.getStatus();
-            }
-            if (leftMillis <= 0) {
-                throw new AcmeException(
-                        what + " is still " + Words.word(passing) + " after " + MAX_WAIT.toMinutes() + " minutes");
-            }
-            long waitMillis = Math.min(Math.max(pauseMillis, askedMillis), leftMillis);
-            leftMillis -= waitMillis;
-            try {
-                Handover.pause(Duration.ofMillis(waitMillis));
-            } catch (InterruptedException cancelled) {
-                Thread.currentThread().interrupt();
-                throw new AcmeException("interrupted");
-            }
-        }
     }
 
     @Override
@@ -238,7 +363,7 @@ final class AcmeClient implements AcmeCa {
             // The request is not signed, so any URL stands in for the account's.
             RenewalInfo info =
                     session.login(config.directory().toURL(), account.parse()).bindRenewalInfo(certificate);
-            long retryAfterMillis = info.fetch().map(Instant::toEpochMilli).orElse(0L);
+            long retryAfterMillis = fetch(info);
             return new Window(
                     info.getSuggestedWindowStart().toEpochMilli(),
                     info.getSuggestedWindowEnd().toEpochMilli(),

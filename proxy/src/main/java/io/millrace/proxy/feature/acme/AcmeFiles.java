@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.acme;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.control.store.StoredFiles;
 import io.millrace.proxy.control.store.VersionedJson;
@@ -35,7 +36,12 @@ final class AcmeFiles {
     private static final Duration KEEP_UNUSED = Duration.ofDays(400);
 
     /** The file of one name. */
-    record StoredName(Renewal renewal, @Nullable Credential credential) {}
+    record StoredName(
+            Renewal renewal,
+            @Nullable Credential credential,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            PendingOrder order) {}
 
     private final StoredFiles store;
     private final String directory;
@@ -78,7 +84,7 @@ final class AcmeFiles {
         if (!stored.renewal().name().equals(name)) {
             throw new IOException("for another name");
         }
-        return NameState.of(stored.renewal(), stored.credential());
+        return NameState.of(stored.renewal(), stored.credential()).withOrder(stored.order());
     }
 
     /** The certificate for a name that lasts longest of those from other CAs. */
@@ -97,7 +103,7 @@ final class AcmeFiles {
     }
 
     void save(NameState state) {
-        StoredName stored = new StoredName(state.renewal(), state.credential());
+        StoredName stored = new StoredName(state.renewal(), state.credential(), state.order());
         store.save(fileOf(directory, state.renewal().name()), () -> NAME.write(stored));
     }
 

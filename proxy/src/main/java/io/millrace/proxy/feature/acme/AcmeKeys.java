@@ -11,6 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,6 +33,12 @@ final class AcmeKeys {
 
     static PrivateKey privateKey(String pkcs8) throws GeneralSecurityException {
         return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(bytes(pkcs8)));
+    }
+
+    static KeyPair pair(String publicKeyInfo, String pkcs8) throws GeneralSecurityException {
+        return new KeyPair(
+                KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(bytes(publicKeyInfo))),
+                privateKey(pkcs8));
     }
 
     static String base64(byte[] bytes) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,7 +48,8 @@ final class AcmeRuntime implements CertificateManager.Host {
     private final AcmePeers peers;
     private final AlpnCertificates alpn = new AlpnCertificates();
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-acme");
-    private final ExecutorService client = OnDemandThread.named("millrace-acme-client");
+    private final ExecutorService client =
+            OnDemandThread.pool("millrace-acme-client", CaRequests.MAX_RUNNING, CaRequests.MAX_RUNNING);
     private final AtomicBoolean turnQueued = new AtomicBoolean();
 
     private AcmeConfig config;
@@ -190,8 +192,11 @@ final class AcmeRuntime implements CertificateManager.Host {
 
     @Override
     public <T> Future<T> run(Callable<T> task) {
-        Future<T> result = client.submit(task);
-        client.execute(this::wake);
+        FutureTask<T> result = new FutureTask<>(task);
+        client.execute(() -> {
+            result.run();
+            wake();
+        });
         return result;
     }
 

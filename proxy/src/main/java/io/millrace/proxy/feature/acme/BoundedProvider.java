@@ -41,6 +41,7 @@ final class BoundedProvider extends GenericAcmeProvider {
     private final OutgoingHttp http;
     private final List<Certificate> trusted;
     private long retryAfterMillis;
+    private int status;
 
     BoundedProvider(OutgoingHttp http, List<Certificate> trusted) {
         this.http = http;
@@ -60,6 +61,11 @@ final class BoundedProvider extends GenericAcmeProvider {
         return retryAfterMillis;
     }
 
+    /** That of the last response; 0 if the last request got none. */
+    int status() {
+        return status;
+    }
+
     /** Keeps acme4j from building a client of its own. */
     @Override
     public @Nullable HttpClient createHttpClient(NetworkSettings settings) {
@@ -75,8 +81,10 @@ final class BoundedProvider extends GenericAcmeProvider {
                 HttpRequest.Builder request =
                         httpConnector.createRequestBuilder(url).header("Accept-Language", session.getLanguageHeader());
                 body.accept(request);
+                status = 0;
                 retryAfterMillis = 0;
                 lastResponse = send(request);
+                status = lastResponse.statusCode();
                 if (lastResponse.statusCode() >= 400) {
                     retryAfterMillis =
                             getRetryAfter().map(Instant::toEpochMilli).orElse(0L);

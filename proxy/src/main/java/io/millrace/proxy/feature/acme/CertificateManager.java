@@ -5,6 +5,7 @@ import io.millrace.proxy.net.tls.KeyedChain;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,8 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gets and renews a node's certificates from one CA, together with its peers. All work happens in {@link #turn}, which
- * never waits for the CA or a peer. One request to the CA runs at a time.
+ * never waits for the CA or a peer. An order has two steps: the validation of its name, and the polls of a
+ * {@link PendingOrder}.
  *
  * <p>Before it orders, a node writes the attempt into the name's {@link Renewal} and gives that a moment to spread. Of
  * two nodes that did so at once, the merge keeps one attempt, and only its author goes on.
@@ -45,6 +47,9 @@ final class CertificateManager {
 
     /** How long a node waits for a certificate that a peer has announced, before it orders its own. */
     private static final long TRANSFER_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    /** A shorter wait for a certificate is not reported. */
+    private static final long USUAL_ISSUE_MILLIS = 10_000;
 
     /** The rest of the node. */
     interface Host {
@@ -65,11 +70,6 @@ final class CertificateManager {
         void wake();
     }
 
-    /** What a request to the CA changes once it has ended. */
-    private interface Outcome {
-        void apply(long nowMillis);
-    }
-
     /** A challenge of this node's order, and the signal that all nodes answer it. */
     private record Presented(Challenge challenge, CountDownLatch answered) {}
 
@@ -83,7 +83,12 @@ final class CertificateManager {
     /** Since when this node has waited for each certificate that a peer has announced. */
     private final Map<String, Long> neededSinceMillis = new HashMap<>();
 
-    private final AtomicReference<@Nullable Presented> presented = new AtomicReference<>();
+    private final CaRequests requests;
+
+    /** By name. The threads of the orders write this and {@link #registered}. */
+    private final Map<String, Presented> presented = new ConcurrentHashMap<>();
+
+    private final AtomicReference<@Nullable AccountKey> registered = new AtomicReference<>();
 
     private AcmeCa authority;
     private final long unstoredFromMillis;
@@ -93,11 +98,10 @@ final class CertificateManager {
 
     private long ableSinceMillis;
     private Set<Challenge> answered = Set.of();
-    /** The attempt that this node has written, until its order has ended. */
+    /** The attempt that this node has written, until its order starts. */
     private @Nullable Renewal claim;
 
     private long claimedMillis;
-    private @Nullable Future<Outcome> request;
 
     CertificateManager(
             Host host,
@@ -109,6 +113,7 @@ final class CertificateManager {
             RandomGenerator random,
             long nowMillis) {
         this.host = host;
+        this.requests = new CaRequests(host);
         this.peers = peers;
         this.directory = directory.toString();
         this.table = table;
@@ -142,7 +147,7 @@ final class CertificateManager {
         Map<String, PeerReport> sameCa = new TreeMap<>(all);
         sameCa.values().removeIf(report -> !report.directory().equals(directory));
         table.want(host.wantedNames(), nowMillis);
-        finishRequest(nowMillis);
+        finishRequests(nowMillis);
         table.merge(sameCa, nowMillis);
         neededSinceMillis.keySet().retainAll(table.needed().keySet());
         table.needed().keySet().forEach(name -> neededSinceMillis.putIfAbsent(name, nowMillis));
@@ -151,16 +156,26 @@ final class CertificateManager {
         if (!able) {
             ableSinceMillis = nowMillis;
         }
-        if (request == null && claim == null && able) {
-            beginNext(new OrderQueue(host.nodeName(), sameCa, ableSinceMillis), nowMillis);
-        } else if (request == null
-                && claim != null
-                && (sameCa.isEmpty() || Math.abs(nowMillis - claimedMillis) >= SPREAD_MILLIS)) {
-            order(claim, able && !awaitsPeer(claim.name(), nowMillis));
+        if (host.serving() && table.owned()) {
+            table.toPoll(nowMillis)
+                    .filter(each -> !requests.has(each.renewal().name()))
+                    .limit(requests.freePolls())
+                    .toList()
+                    .forEach(each -> poll(each, nowMillis));
         }
-        Presented own = presented.get();
-        answerChallenges(own, all.values());
+        if (claim == null && able && requests.mayStart(mayOverlap(all.values()), nowMillis)) {
+            beginNext(new OrderQueue(host.nodeName(), sameCa, ableSinceMillis), nowMillis);
+        } else if (claim != null && (sameCa.isEmpty() || Math.abs(nowMillis - claimedMillis) >= SPREAD_MILLIS)) {
+            order(claim, able && !awaitsPeer(claim.name(), nowMillis), nowMillis);
+        }
+        Map<String, Presented> own = Map.copyOf(presented);
+        answerChallenges(own.values(), all.values());
         publish(able, own, sameCa.values());
+    }
+
+    /** Orders that overlap need a registered account, and peers that answer several challenges. */
+    private boolean mayOverlap(Collection<PeerReport> reports) {
+        return table.account().url() != null && reports.stream().allMatch(report -> report.orders() != null);
     }
 
     private boolean mayOrderAll(long nowMillis) {
@@ -174,6 +189,8 @@ final class CertificateManager {
 
     private void beginNext(OrderQueue queue, long nowMillis) {
         List<Renewal> renewals = table.renewals().stream()
+                .filter(each ->
+                        !requests.has(each.name()) && table.get(each.name()).order() == null)
                 .filter(each -> !awaitsPeer(each.name(), nowMillis))
                 .filter(each -> mayOrderAll(nowMillis) || requested.contains(each.name()))
                 .toList();
@@ -188,15 +205,15 @@ final class CertificateManager {
         }
         Renewal unasked = queue.next(renewals.stream(), each -> each.askMillis(nowMillis), nowMillis);
         if (unasked != null) {
-            askForWindow(table.get(unasked.name()));
+            askForWindow(table.get(unasked.name()), nowMillis);
         }
     }
 
-    private void order(Renewal claimed, boolean able) {
+    private void order(Renewal claimed, boolean able, long beganMillis) {
+        claim = null;
         String name = claimed.name();
         NameState state = table.get(name);
         if (!able || !state.renewal().equals(claimed)) {
-            claim = null;
             host.wake();
             return;
         }
@@ -209,15 +226,67 @@ final class CertificateManager {
                 old == null ? null : old.leaf(),
                 claimed.backoff().refusals() - 1);
         AcmeCa ca = authority;
-        request = host.run(() -> {
-            try {
-                KeyedChain certificate = ca.order(order, this::present);
-                Credential credential = Credential.of(certificate);
-                return nowMillis -> onIssued(name, credential, certificate, nowMillis);
-            } catch (OrderException failure) {
-                return nowMillis -> onFailed(claimed, failure, nowMillis);
-            }
-        });
+        requests.start(
+                name,
+                CaRequests.Kind.ORDER,
+                beganMillis,
+                () -> {
+                    String url = ca.order(order, registered::set, challenge -> present(name, challenge));
+                    return nowMillis -> onValidated(claimed, url, nowMillis);
+                },
+                failure -> nowMillis -> onFailed(claimed, failure, nowMillis));
+    }
+
+    private void onValidated(Renewal claimed, String url, long nowMillis) {
+        NameState state = table.get(claimed.name());
+        if (state.renewal().hasCertificateOf(claimed)) {
+            keep(state, PendingOrder.withNewKey(url, state.renewal().backoff().attempts(), nowMillis), null);
+        }
+    }
+
+    private void keep(NameState state, PendingOrder order, @Nullable String reason) {
+        table.put(state.with(state.renewal().awaiting(order, reason, host.nodeName()))
+                .withOrder(order));
+    }
+
+    private void poll(NameState state, long beganMillis) {
+        String name = state.renewal().name();
+        PendingOrder order = Objects.requireNonNull(state.order());
+        AccountKey account = table.account();
+        AcmeCa ca = authority;
+        requests.start(
+                name,
+                CaRequests.Kind.POLL,
+                beganMillis,
+                () -> {
+                    AcmeCa.Progress progress = ca.poll(name, account, order);
+                    if (progress instanceof AcmeCa.Done done) {
+                        Credential credential = Credential.of(done.certificate());
+                        return nowMillis -> onIssued(name, credential, done.certificate(), nowMillis);
+                    }
+                    return nowMillis -> onWaiting(name, order, (AcmeCa.Waiting) progress, nowMillis);
+                },
+                failure -> nowMillis -> onFailed(state.renewal(), failure, nowMillis));
+    }
+
+    private void onWaiting(String name, PendingOrder order, AcmeCa.Waiting waiting, long nowMillis) {
+        NameState state = table.get(name);
+        if (!order.equals(state.order())) {
+            return;
+        }
+        long ageMillis = Math.abs(nowMillis - order.createdMillis());
+        if (ageMillis >= state.renewal().longestOrderMillis()) {
+            String why =
+                    "gave up after " + TimeUnit.MILLISECONDS.toMinutes(ageMillis) + " minutes: " + waiting.reason();
+            onFailed(state.renewal(), new OrderException(why, true, 0), nowMillis);
+            return;
+        }
+        PendingOrder next = order.postponed(waiting.retryAfterMillis(), nowMillis);
+        keep(state, next, next.pollMillis() - next.createdMillis() < USUAL_ISSUE_MILLIS ? null : waiting.reason());
+        String shown = table.get(name).renewal().backoff().error();
+        if (!Objects.equals(shown, state.renewal().backoff().error())) {
+            LOG.info("acme: waiting for the certificate for {}: {}", name, shown);
+        }
     }
 
     private void onIssued(String name, Credential credential, KeyedChain certificate, long nowMillis) {
@@ -225,7 +294,8 @@ final class CertificateManager {
         table.put(new NameState(
                 table.get(name).renewal().renewed(certificate.leaf(), host.nodeName(), nowMillis),
                 credential,
-                certificate));
+                certificate,
+                null));
         LOG.info(
                 "acme: got a certificate for {}; it expires on {}",
                 name,
@@ -246,20 +316,23 @@ final class CertificateManager {
         }
     }
 
-    private void askForWindow(NameState state) {
+    private void askForWindow(NameState state, long beganMillis) {
         Renewal asked = state.renewal();
         X509Certificate leaf = Objects.requireNonNull(state.certificate()).leaf();
         AccountKey account = table.account();
         AcmeCa ca = authority;
-        request = host.run(() -> {
-            try {
-                AcmeCa.Window window = ca.renewalWindow(account, leaf);
-                return nowMillis -> onWindow(asked, window, nowMillis);
-            } catch (OrderException failure) {
-                LOG.debug("acme: no renewal information for {}: {}", asked.name(), failure.getMessage());
-                return nowMillis -> onWindow(asked, null, nowMillis);
-            }
-        });
+        requests.start(
+                asked.name(),
+                CaRequests.Kind.WINDOW,
+                beganMillis,
+                () -> {
+                    AcmeCa.Window window = ca.renewalWindow(account, leaf);
+                    return nowMillis -> onWindow(asked, window, nowMillis);
+                },
+                failure -> {
+                    LOG.debug("acme: no renewal information for {}: {}", asked.name(), failure.getMessage());
+                    return nowMillis -> onWindow(asked, null, nowMillis);
+                });
     }
 
     private void onWindow(Renewal asked, AcmeCa.@Nullable Window window, long nowMillis) {
@@ -269,31 +342,19 @@ final class CertificateManager {
         }
     }
 
-    private void finishRequest(long nowMillis) {
-        Future<Outcome> ended = request;
-        if (ended == null || !ended.isDone()) {
-            return;
-        }
-        Renewal claimed = claim;
-        request = null;
-        claim = null;
-        presented.set(null);
-        try {
-            ended.get().apply(nowMillis);
-        } catch (ExecutionException bug) {
-            LOG.error("acme: internal error", bug.getCause());
-            if (claimed != null) {
-                onFailed(claimed, new OrderException("internal error: " + bug.getCause(), true, 0), nowMillis);
-            }
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
+    private void finishRequests(long nowMillis) {
+        requests.finish(nowMillis);
+        presented.keySet().removeIf(name -> !requests.has(name));
+        AccountKey account = registered.getAndSet(null);
+        if (account != null) {
+            table.onRegistered(account);
         }
     }
 
     /** Runs on the thread of the order. A peer that does not confirm in time is probably out of the CA's reach too. */
-    private void present(Challenge challenge) {
+    private void present(String name, Challenge challenge) {
         CountDownLatch everywhere = new CountDownLatch(1);
-        presented.set(new Presented(challenge, everywhere));
+        presented.put(name, new Presented(challenge, everywhere));
         host.wake();
         try {
             if (!everywhere.await(20, TimeUnit.SECONDS)) {
@@ -304,46 +365,53 @@ final class CertificateManager {
         }
     }
 
-    private void answerChallenges(@Nullable Presented own, Collection<PeerReport> reports) {
+    private void answerChallenges(Collection<Presented> own, Collection<PeerReport> reports) {
         Set<Challenge> challenges = Stream.concat(
-                        Stream.ofNullable(own).map(Presented::challenge),
-                        reports.stream().map(PeerReport::challenge))
-                .filter(Objects::nonNull)
+                        own.stream().map(Presented::challenge), reports.stream().flatMap(PeerReport::challenges))
                 .collect(Collectors.toSet());
         if (!challenges.equals(answered)) {
             answered = challenges;
             host.answer(challenges);
         }
-        if (own != null
-                && reports.stream()
-                        .allMatch(report ->
-                                report.answering().contains(own.challenge().token()))) {
-            own.answered().countDown();
+        for (Presented each : own) {
+            if (reports.stream()
+                    .allMatch(report ->
+                            report.answering().contains(each.challenge().token()))) {
+                each.answered().countDown();
+            }
         }
     }
 
-    private void publish(boolean able, @Nullable Presented own, Collection<PeerReport> sameCa) {
+    private void publish(boolean able, Map<String, Presented> own, Collection<PeerReport> sameCa) {
+        List<String> ordering = new ArrayList<>(requests.names(CaRequests.Kind.ORDER));
+        if (claim != null) {
+            ordering.add(claim.name());
+        }
+        ordering.addAll(requests.names(CaRequests.Kind.POLL));
+        String first = ordering.isEmpty() ? null : ordering.get(0);
+        Presented ofFirst = first == null ? null : own.get(first);
         peers.publish(new PeerReport(
                 directory,
                 table.account(),
                 able,
                 table.renewals(),
-                claim == null ? null : claim.name(),
-                own == null ? null : own.challenge(),
+                first,
+                ofFirst == null ? null : ofFirst.challenge(),
                 answered.stream().map(Challenge::token).collect(Collectors.toSet()),
                 Set.copyOf(table.needed().values()),
                 table.give(sameCa.stream()
                         .flatMap(report -> report.needs().stream())
-                        .collect(Collectors.toSet()))));
+                        .collect(Collectors.toSet())),
+                new PeerReport.Orders(
+                        Set.copyOf(ordering),
+                        own.values().stream().map(Presented::challenge).collect(Collectors.toSet()))));
     }
 
-    /** Stores what a finished request has brought, abandons one that runs, and leaves the work to the peers. */
+    /** Stores what finished requests have brought, abandons those that run, and leaves the work to the peers. */
     void close(long nowMillis) {
-        finishRequest(nowMillis);
+        finishRequests(nowMillis);
         table.flush();
-        if (request != null) {
-            request.cancel(true);
-        }
+        requests.cancel();
         host.answer(Set.of());
         peers.publish(null);
     }

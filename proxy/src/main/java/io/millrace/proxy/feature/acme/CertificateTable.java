@@ -4,6 +4,7 @@ import io.millrace.proxy.net.tls.KeyedChain;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -110,7 +111,7 @@ final class CertificateTable {
 
     private void loadAccount() throws IOException {
         AccountKey stored = files.account();
-        if (stored != null && (accountUnsaved || stored.precedes(account))) {
+        if (stored != null && (accountUnsaved || stored.replaces(account))) {
             account = stored;
         }
         accountUnsaved = !account.equals(stored);
@@ -122,6 +123,11 @@ final class CertificateTable {
         unread.remove(name);
         if (stored != null) {
             merge(stored, nowMillis);
+            if (stored.order() != null
+                    && stored.renewal().hasCertificateOf(get(name).renewal())) {
+                // A peer may have sent the same renewal, which comes without the order.
+                put(get(name).withOrder(stored.order()));
+            }
             if (stored.renewal().equals(get(name).renewal())) {
                 unsaved.remove(name);
             }
@@ -146,8 +152,16 @@ final class CertificateTable {
     }
 
     private void mergeAccount(AccountKey other) {
-        if (other.precedes(account)) {
+        if (other.replaces(account)) {
             account = other;
+            accountUnsaved = true;
+        }
+    }
+
+    /** Keeps the URL that the CA has returned, unless the cluster has agreed on another key meanwhile. */
+    void onRegistered(AccountKey registered) {
+        if (registered.publicKey().equals(account.publicKey())) {
+            account = registered;
             accountUnsaved = true;
         }
     }
@@ -218,6 +232,14 @@ final class CertificateTable {
 
     List<Renewal> renewals() {
         return states.values().stream().map(NameState::renewal).toList();
+    }
+
+    /** The names whose orders are due for a poll, the longest waiting first. */
+    Stream<NameState> toPoll(long nowMillis) {
+        return states.values().stream()
+                .filter(each -> each.order() != null && each.order().dueAt(nowMillis))
+                .sorted(Comparator.comparingLong(
+                        each -> Objects.requireNonNull(each.order()).pollMillis()));
     }
 
     AccountKey account() {

@@ -63,14 +63,24 @@ record OrderBackoff(
         long wait = failure.counted()
                 ? refusalWait(Math.max(1, refusals))
                 : Math.min(FIRST_UNREACHABLE_MILLIS << Math.min(Math.max(0, attempts - 1), 10), MAX_UNREACHABLE_MILLIS);
-        String text = Harmless.line(String.valueOf(failure.getMessage()));
+
         return new OrderBackoff(
                 Math.max(1, attempts),
                 false,
                 failure.counted() ? refusals : Math.max(0, refusals - 1),
                 nowMillis + Math.min(wait, longestMillis),
                 Math.min(failure.retryAfterMillis(), nowMillis + MAX_RETRY_AFTER_MILLIS),
-                text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH)));
+                errorText(String.valueOf(failure.getMessage())));
+    }
+
+    /** The open attempt goes on, and no other starts before {@code untilMillis}. */
+    OrderBackoff extended(long untilMillis, @Nullable String reason) {
+        return new OrderBackoff(attempts, true, refusals, untilMillis, 0, reason == null ? error : errorText(reason));
+    }
+
+    private static String errorText(String message) {
+        String text = Harmless.line(message);
+        return text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
     }
 
     /** Without its own wait. What the CA has asked for still holds. */

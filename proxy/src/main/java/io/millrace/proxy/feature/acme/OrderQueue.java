@@ -46,8 +46,7 @@ final class OrderQueue {
     @Nullable
     Renewal next(Stream<Renewal> renewals, ToLongFunction<Renewal> dueMillis, long nowMillis) {
         return renewals.filter(each -> dueMillis.applyAsLong(each) <= nowMillis)
-                .filter(each ->
-                        peers.values().stream().noneMatch(peer -> each.name().equals(peer.ordering())))
+                .filter(each -> peers.values().stream().noneMatch(peer -> peer.ordersName(each.name())))
                 .sorted(Comparator.comparingLong(dueMillis))
                 .filter(each -> {
                     long waitedMillis = Math.max(0, nowMillis - Math.max(dueMillis.applyAsLong(each), sinceMillis));

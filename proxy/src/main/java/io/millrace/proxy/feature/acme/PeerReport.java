@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.NullMarked;
@@ -23,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory nodes share accounts and certificates only if they use the same CA
  * @param able whether the node may order
- * @param ordering the name that it is ordering
+ * @param ordering one name that it is ordering, for 0.3.0
  * @param challenge what all nodes must answer for that order
  * @param answering the tokens of the challenges that it answers
  * @param needs the fingerprints of the certificates that it lacks
  * @param gives certificates that a peer needs, by fingerprint
+ * @param orders all its orders; null from 0.3.0, which answers only one challenge of each peer
  */
 @NullMarked
 record PeerReport(
@@ -39,9 +41,20 @@ record PeerReport(
         @Nullable Challenge challenge,
         Set<String> answering,
         Set<String> needs,
-        Map<String, Credential> gives) {
+        Map<String, Credential> gives,
+        @Nullable Orders orders) {
+
+    record Orders(Set<String> names, Set<Challenge> challenges) {}
 
     private static final VersionedJson<PeerReport> FORMAT = new VersionedJson<>(1, PeerReport.class);
+
+    boolean ordersName(String name) {
+        return orders == null ? name.equals(ordering) : orders.names().contains(name);
+    }
+
+    Stream<Challenge> challenges() {
+        return orders == null ? Stream.ofNullable(challenge) : orders.challenges().stream();
+    }
 
     /** Compressed JSON. If that is too long for a report, it goes without the texts of errors. */
     byte[] encode() {
@@ -57,7 +70,8 @@ record PeerReport(
                         challenge,
                         answering,
                         needs,
-                        gives));
+                        gives,
+                        orders));
     }
 
     private static byte[] compress(PeerReport report) {

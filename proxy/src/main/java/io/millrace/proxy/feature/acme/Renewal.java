@@ -25,6 +25,11 @@ record Renewal(
     private static final int FAILURES_TO_REPORT = 3;
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long ASK_MILLIS = 6 * HOUR_MILLIS;
+    private static final long MIN_ORDER_MILLIS = TimeUnit.MINUTES.toMillis(3);
+    private static final long MAX_ORDER_MILLIS = 48 * HOUR_MILLIS;
+
+    /** How late a poll may be before a peer orders instead. It covers a restart. */
+    private static final long POLL_GRACE_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
     /**
      * @param renewMillis 0 without a certificate
@@ -89,6 +94,21 @@ record Renewal(
         return changed(node, schedule, backoff.failed(failure, nowMillis, longestWaitMillis()));
     }
 
+    /** Keeps the other nodes, also those of 0.3.0, from ordering until the next poll is overdue. */
+    Renewal awaiting(PendingOrder order, @Nullable String reason, String node) {
+        return changed(
+                node,
+                schedule,
+                backoff.extended(order.pollMillis() + Math.min(POLL_GRACE_MILLIS, 2 * patienceMillis()), reason));
+    }
+
+    /** How long the CA may take to issue. It leaves a short-lived certificate time for another order. */
+    long longestOrderMillis() {
+        return certificate == null
+                ? MAX_ORDER_MILLIS
+                : clamp(certificate.lifetimeMillis() / 6, MIN_ORDER_MILLIS, MAX_ORDER_MILLIS);
+    }
+
     /** An operator wants an order now. */
     Renewal hurried(String node, long nowMillis) {
         return changed(
@@ -136,7 +156,7 @@ record Renewal(
 
     /** Whether to raise the alarm. A short outage of the CA does not, while the certificate is valid. */
     boolean failing(long nowMillis) {
-        if (backoff.failures() == 0) {
+        if (backoff.failures() == 0 && backoff.error() == null) {
             return false;
         }
         return certificate == null

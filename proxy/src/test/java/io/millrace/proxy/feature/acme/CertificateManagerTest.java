@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -216,6 +217,135 @@ class CertificateManagerTest {
         start("one", "two", "three");
         cluster.run(Duration.ofMinutes(1));
         assertThat(cluster.orders).hasSizeLessThanOrEqualTo(4);
+        assertAllServeTheSame();
+    }
+
+    @Test
+    void theAccountUrlIsStoredAndShared() {
+        cluster.accountUrl = "https://ca.test/account/1";
+        start("one", "two");
+        cluster.after(NOW);
+        start("one", "two");
+        cluster.nodes.get("two").side = 1;
+        cluster.after(NOW);
+
+        assertThat(cluster.orders).hasSize(1);
+        assertThat(cluster.nodes.values())
+                .extracting(node -> node.manager.table().account().url())
+                .containsOnly(cluster.accountUrl);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowValidationsOverlapUnlessAPeerIsTooOldAndNoneIsRepeated(boolean old) {
+        cluster.accountUrl = "https://ca.test/account/1";
+        SimulatedCluster.SimulatedNode node = cluster.start("one");
+        cluster.start("two").old = old;
+        cluster.after(NOW);
+        cluster.delays.addAll(Collections.nCopies(3, Duration.ofMinutes(3)));
+        cluster.names = Set.of("a.test", "b.test", "c.test", "d.test", "e.test", "f.test");
+
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(node.served).hasSize(old ? 1 : 3);
+
+        for (int minute = 0; minute < 7; minute++) {
+            cluster.after(Duration.ofMinutes(1));
+        }
+        assertThat(cluster.orders).hasSize(6);
+        assertAllServeTheSame();
+    }
+
+    /** Lets an order wait for an hour, and returns the node that has it. */
+    private String startSlowOrder() {
+        cluster.waiting = new AcmeCa.Waiting("the order is still processing", Long.MAX_VALUE);
+        cluster.after(NOW);
+        return cluster.orders.get(cluster.orders.size() - 1).node();
+    }
+
+    @Test
+    void aSlowOrderSurvivesARestartAndHoldsUpNoOtherName() {
+        cluster.start("one").old = true;
+        start("two");
+        String holder = startSlowOrder();
+        cluster.after(Duration.ofHours(1));
+        start(holder);
+        cluster.after(Duration.ofMinutes(50));
+        assertThat(cluster.polls).hasSize(2);
+        assertThat(cluster.nodes.values())
+                .extracting(node -> node.renewal().backoff().error())
+                .containsOnly("the order is still processing");
+
+        cluster.waiting = null;
+        cluster.names = Set.of("a.test", "b.test");
+        cluster.after(NOW);
+        assertThat(cluster.nodes.get(holder).served).containsOnlyKeys("b.test");
+
+        cluster.after(Duration.ofMinutes(10));
+        assertThat(cluster.orders).hasSize(2);
+        assertThat(cluster.polls.get(3).privateKey())
+                .isEqualTo(cluster.polls.get(0).privateKey());
+        assertAllServeTheSame();
+    }
+
+    @Test
+    void aSuccessorTakesOverAnOrderThatItKnowsOnlyFromAReport() {
+        SimulatedCluster.SimulatedNode predecessor = cluster.start("one");
+        cluster.run(Duration.ofSeconds(1));
+        StateDirectory waiting = new StateDirectory(directory.resolve("one"));
+        cluster.start("one", SimulatedCluster.CA, waiting);
+        cluster.nodes.put("predecessor", predecessor);
+        startSlowOrder();
+
+        cluster.nodes.remove("predecessor");
+        directories.handTo(waiting);
+        cluster.waiting = null;
+        cluster.after(Duration.ofHours(2));
+
+        assertThat(cluster.orders).hasSize(1);
+        assertAllServeTheSame();
+    }
+
+    @Test
+    void aPeerOrdersOnceTheNodeWithTheSlowOrderMissesItsPoll() {
+        start("one", "two");
+        cluster.nodes.remove(startSlowOrder());
+        cluster.waiting = null;
+
+        cluster.after(Duration.ofMinutes(61));
+        assertThat(cluster.orders).hasSize(1);
+        cluster.after(Duration.ofMinutes(1));
+        assertAllServeTheSame();
+    }
+
+    @Test
+    void aStuckRenewalRaisesTheAlarmAndLosesItsKeyAfterTwoDays() throws IOException {
+        SimulatedCluster.SimulatedNode node = cluster.start("one");
+        cluster.after(NOW);
+        cluster.nowMillis += Duration.ofDays(60).toMillis();
+        startSlowOrder();
+        assertThat(node.renewal().failing(cluster.nowMillis)).isFalse();
+        String key = cluster.polls.get(1).privateKey();
+
+        cluster.after(Duration.ofHours(47));
+        assertThat(node.renewal().failing(cluster.nowMillis)).isTrue();
+        assertThat(certificateFile()).content().contains(key);
+
+        cluster.after(Duration.ofHours(1));
+        assertThat(certificateFile()).content().doesNotContain(key).contains("gave up after");
+        cluster.after(NOW);
+        assertThat(cluster.orders).hasSize(3);
+    }
+
+    @Test
+    void anOperatorCanReplaceAStuckOrder() {
+        SimulatedCluster.SimulatedNode node = cluster.start("one");
+        startSlowOrder();
+        cluster.waiting = null;
+
+        node.manager.renew("a.test", cluster.nowMillis);
+        cluster.after(NOW);
+
+        assertThat(cluster.orders).hasSize(2);
         assertAllServeTheSame();
     }
 

@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,7 +40,7 @@ final class SimulatedCluster {
     static final URI CA = URI.create("https://ca.test/directory");
 
     private static final long TURN_MILLIS = 250;
-    private static final long REQUEST_MILLIS = 2_000;
+    private static final long REQUEST_MILLIS = 1_000;
 
     /** One request for a certificate. */
     record SeenOrder(String node, long atMillis, AcmeCa.OrderRequest request) {}
@@ -51,6 +54,18 @@ final class SimulatedCluster {
     Function<String, @Nullable OrderException> failure = node -> null;
 
     AcmeCa.@Nullable Window window;
+
+    /** What the CA returns to a node that has no account URL. */
+    @Nullable
+    String accountUrl;
+
+    /** The result of every poll; null to issue. */
+    AcmeCa.@Nullable Waiting waiting;
+
+    final List<PendingOrder> polls = new ArrayList<>();
+
+    /** How long the next requests take, before the usual time applies again. */
+    final Queue<Duration> delays = new ArrayDeque<>();
 
     private final StateDirectories directories;
     private final Path directory;
@@ -106,6 +121,20 @@ final class SimulatedCluster {
         }
     }
 
+    private static PeerReport withoutOrders(PeerReport report) {
+        return new PeerReport(
+                report.directory(),
+                report.account(),
+                report.able(),
+                report.renewals(),
+                report.ordering(),
+                report.challenge(),
+                report.answering(),
+                report.needs(),
+                report.gives(),
+                null);
+    }
+
     /** One process. */
     final class SimulatedNode implements CertificateManager.Host, AcmePeers, AcmeCa {
         final Map<String, X509Certificate> served = new HashMap<>();
@@ -116,11 +145,14 @@ final class SimulatedCluster {
         /** Whether it does nothing, while its last report stays. */
         boolean stalled;
 
+        /** Whether it sends and reads only the members that reports had in 0.3.0. */
+        boolean old;
+
         private final String name;
         private @Nullable PeerReport published;
         private @Nullable PeerReport delivered;
-        private @Nullable FutureTask<?> task;
-        private long taskEndMillis;
+        /** With the times at which they end. */
+        private final Map<FutureTask<?>, Long> tasks = new LinkedHashMap<>();
 
         private SimulatedNode(String name, URI ca, StateDirectory state) {
             this.name = name;
@@ -137,14 +169,16 @@ final class SimulatedCluster {
         }
 
         boolean ordering() {
-            return task != null;
+            return !tasks.isEmpty();
         }
 
         private void turn() {
-            if (task != null && nowMillis >= taskEndMillis) {
-                task.run();
-                task = null;
-            }
+            tasks.forEach((task, endMillis) -> {
+                if (nowMillis >= endMillis) {
+                    task.run();
+                }
+            });
+            tasks.keySet().removeIf(FutureTask::isDone);
             manager.turn(nowMillis);
         }
 
@@ -169,8 +203,12 @@ final class SimulatedCluster {
         @Override
         public <T> Future<T> run(Callable<T> work) {
             FutureTask<T> next = new FutureTask<>(work);
-            task = next;
-            taskEndMillis = nowMillis + REQUEST_MILLIS;
+            tasks.put(
+                    next,
+                    nowMillis
+                            + (delays.isEmpty()
+                                    ? REQUEST_MILLIS
+                                    : delays.remove().toMillis()));
             return next;
         }
 
@@ -182,7 +220,7 @@ final class SimulatedCluster {
             Map<String, PeerReport> reports = new TreeMap<>();
             nodes.forEach((other, node) -> {
                 if (!other.equals(name) && node.side == side && node.delivered != null) {
-                    reports.put(other, node.delivered);
+                    reports.put(other, old || node.old ? withoutOrders(node.delivered) : node.delivered);
                 }
             });
             return reports;
@@ -200,13 +238,23 @@ final class SimulatedCluster {
         }
 
         @Override
-        public KeyedChain order(OrderRequest request, Consumer<Challenge> present) throws OrderException {
+        public String order(OrderRequest request, Consumer<AccountKey> registered, Consumer<Challenge> present)
+                throws OrderException {
             orders.add(new SeenOrder(name, nowMillis, request));
+            if (accountUrl != null && request.account().url() == null) {
+                registered.accept(request.account().withUrl(accountUrl));
+            }
             OrderException failed = failure.apply(name);
             if (failed != null) {
                 throw failed;
             }
-            return issue(request.name());
+            return "https://ca.test/order/" + orders.size();
+        }
+
+        @Override
+        public Progress poll(String site, AccountKey account, PendingOrder order) {
+            polls.add(order);
+            return waiting == null ? new Done(issue(site)) : waiting;
         }
 
         @Override
