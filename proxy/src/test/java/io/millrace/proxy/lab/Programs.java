@@ -113,6 +113,10 @@ public final class Programs {
         return fromConda("kube-apiserver", "kubernetes-server");
     }
 
+    public static String caddy() {
+        return fromConda("caddy", "caddy");
+    }
+
     public static String consul() {
         return fromConda("consul", "consul");
     }

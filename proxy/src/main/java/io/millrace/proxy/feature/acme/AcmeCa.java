@@ -30,7 +30,7 @@ interface AcmeCa {
 
     record Done(KeyedChain certificate) implements Progress {}
 
-    /** @param retryAfterMillis the wall time that the CA has asked to wait for; 0 for none */
+    /** The order goes on. {@code retryAfterMillis} is the wall time that the CA has asked to wait for, or 0. */
     record Waiting(String reason, long retryAfterMillis) implements Progress {}
 
     /**

@@ -127,7 +127,18 @@ final class AcmeClient implements AcmeCa {
                 : session.login(URI.create(account.url()).toURL(), account.parse());
     }
 
-    /** Some CAs require the contact even in a look-up. */
+    /** Some CAs require the contact even in a look-up, and step-ca refuses it there. */
+    private Login lookUp(Session session, KeyPair key) throws AcmeException {
+        try {
+            return accountRequest(key).onlyExisting().createLogin(session);
+        } catch (AcmeServerException e) {
+            if (config.email() == null || !isOfType(e, "malformed", "invalidContact")) {
+                throw e;
+            }
+            return new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(session);
+        }
+    }
+
     private AccountBuilder accountRequest(KeyPair key) {
         AccountBuilder account = new AccountBuilder().useKeyPair(key);
         return config.email() == null ? account : account.addEmail(config.email());
@@ -136,7 +147,7 @@ final class AcmeClient implements AcmeCa {
     /** Looks for the account first, because a CA may accept an external account binding only once. */
     private Login register(Session session, KeyPair key) throws AcmeException {
         try {
-            return accountRequest(key).onlyExisting().createLogin(session);
+            return lookUp(session, key);
         } catch (AcmeServerException e) {
             if (!isOfType(e, "accountDoesNotExist", "externalAccountRequired")) {
                 throw e;

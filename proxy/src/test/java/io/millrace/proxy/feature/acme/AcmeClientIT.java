@@ -159,8 +159,8 @@ class AcmeClientIT {
     }
 
     private static String orderThatIs(String status) {
-        return "{'status':'" + status
-                + "','authorizations':['BASE/authz'],'finalize':'BASE/finalize','certificate':'BASE/cert'}";
+        return "{'status':'" + status + "','authorizations':['BASE/authz'],'finalize':'BASE/finalize',"
+                + "'identifiers':[{'type':'dns','value':'a.test'}],'certificate':'BASE/cert'}";
     }
 
     private static String challengeThatIs(String status, boolean failed) {
@@ -204,6 +204,18 @@ class AcmeClientIT {
                 .allMatch(request -> request.contains("mailto:ops@a.test"))
                 .extracting(request -> request.contains("externalAccountBinding"))
                 .containsExactly(false, true);
+    }
+
+    @Test
+    void looksUpTheAccountWithoutTheContactIfTheCaRefusesThat() throws Exception {
+        ca.removeContext("/account");
+        List<String> requests = script("/account", "400 malformed", "{'status':'valid'}");
+        script("/order", orderThatIs("ready"));
+        script("/authz", "{'status':'valid'}");
+
+        order(AccountKey.generate(0));
+
+        assertThat(requests).hasSize(2).endsWith("{\"onlyReturnExisting\":true}");
     }
 
     @Test

@@ -28,22 +28,27 @@ import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSocket;
 
-/** The configuration of a node that orders from {@link Pebble}, and the clients of its admin API and of port 443. */
-record AcmeNode(Path directory, String name, String address) {
+/** The configuration of a node that orders from a {@link LabCa}, and the clients of its admin API and of port 443. */
+record AcmeNode(Path directory, String name, String address, String caPath) {
     private static final String COMMON = """
             node: { name: %1$s, workers: 1, transport: %2$s, state-dir: $DIR/%1$s }
             admin: { bind: "$ADDRESS:9900" }
             dns: { servers: [ "%3$s" ], search: [] }
             acme:
-              directory: https://127.0.0.1:14000/dir
+              directory: https://127.0.0.1:14000%4$s
               ca-file: $DIR/ca.pem
               email: ops@example.test
               accept-terms: true
             """;
 
+    /** One that orders from {@link Pebble}. */
+    AcmeNode(Path directory, String name, String address) {
+        this(directory, name, address, "/dir");
+    }
+
     /** Writes its file. {@code rest} follows the keys of {@code acme}; $DIR and $ADDRESS are replaced. */
     Path write(String rest) throws IOException {
-        String text = COMMON.formatted(name, TestTransport.name(), Pebble.RESOLVER) + rest;
+        String text = COMMON.formatted(name, TestTransport.name(), LabCa.RESOLVER, caPath) + rest;
         return Files.writeString(
                 directory.resolve(name + ".yaml"),
                 text.replace("$DIR", directory.toString()).replace("$ADDRESS", address));
@@ -127,7 +132,7 @@ record AcmeNode(Path directory, String name, String address) {
     }
 
     /** The fingerprint of the certificate on a new, verified connection that has served a request. */
-    String served(Pebble ca, String host, KeyManager... clientKeys) throws Exception {
+    String served(LabCa ca, String host, KeyManager... clientKeys) throws Exception {
         try (SSLSocket socket = ca.connect(address, host, clientKeys)) {
             Certificate leaf = socket.getSession().getPeerCertificates()[0];
             assertThat(RawClient.over(socket).exchange(get(host, "/")).text()).isEqualTo("hello");
