@@ -203,7 +203,7 @@ final class Predecessor {
     private void announceOvertime() {
         try {
             successor.within(successorLost ? Duration.ZERO : MAX_RELEASE);
-            successor.send(TransferMessage.of(UpgradeProtocol.OVERTIME));
+            successor.send(UpgradeProtocol.OVERTIME.of(new UpgradeProtocol.Overtime()));
         } catch (IOException gone) {
             successorLost = true;
         }

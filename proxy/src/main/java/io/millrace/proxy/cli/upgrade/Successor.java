@@ -134,7 +134,7 @@ final class Successor {
         try {
             channel.timeout(NO_LIMIT);
             channel.send(TransferMessage.of(UpgradeProtocol.DONE));
-            receiveUntil(UpgradeProtocol.OVERTIME, parts);
+            receiveUntil(UpgradeProtocol.OVERTIME.kind(), parts);
             overtime = true;
             graceOver.complete(null);
             while (true) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -47,7 +48,7 @@ final class UpgradeProtocol {
     static final TransferMessage.Kind RELEASED = new TransferMessage.Kind("released");
 
     /** To the successor: the grace period of the drain is over, so the next upgrade may end the sender. */
-    static final TransferMessage.Kind OVERTIME = new TransferMessage.Kind("drain-overtime/1");
+    static final StateMessage<Overtime> OVERTIME = new StateMessage<>("drain-overtime/1", Overtime.class);
 
     /** The exit code when no running node can hand over, so that a restart is the alternative. */
     static final int CANNOT_HAND_OVER = 3;
@@ -56,6 +57,8 @@ final class UpgradeProtocol {
     private static final int MAX_TEXT_CHARS = 20_000;
 
     private UpgradeProtocol() {}
+
+    record Overtime() {}
 
     /** @param busy whether an upgrade of the node is running */
     record Greeting(int version, String release, Path file, boolean busy) {
