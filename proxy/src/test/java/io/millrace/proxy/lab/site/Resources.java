@@ -13,10 +13,12 @@ record Resources(long descriptors, long threads, long heapBytes, long directByte
 
     static Resources of(SiteNode node) throws IOException, InterruptedException {
         long pid = node.process().pid();
+        // The largest classes go into the node's log, to explain a growth.
         String histogram = Shell.HOST.run(
-                "\"$1\" \"$2\" GC.class_histogram | tail -n 1",
+                "\"$1\" \"$2\" GC.class_histogram | sed -n '1,30p;$p' | tee -a \"$3\"",
                 Path.of(System.getProperty("java.home"), "bin", "jcmd"),
-                pid);
+                pid,
+                node.log);
         String metrics = node.call("GET", "/metrics", "").text();
         return new Resources(
                 count(pid, "fd"),

@@ -49,7 +49,8 @@ final class SiteNode implements Closeable {
                 "MILLRACE_JAVA=" + System.getProperty("java.home"),
                 "MILLRACE_RUNTIME_DIR=" + directory.resolve("run"),
                 "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START
-                        + " -Xmx256m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0");
+                        + " -Xmx256m -XX:MarkSweepDeadRatio=0"
+                        + " -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0");
         write(Kind.GOOD_RELOAD);
     }
 
