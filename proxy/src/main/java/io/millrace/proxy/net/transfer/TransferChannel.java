@@ -42,6 +42,8 @@ public final class TransferChannel implements TransferSink, Closeable {
     private static final int BACKLOG_BYTES = 16 * 1024;
     private static final int SOL_SOCKET = 1;
     private static final int SO_PEERCRED = 17;
+    private static final String UNSUPPORTED =
+            "an upgrade needs Linux, Netty's native library and the Java options of bin/millrace";
 
     /** The process at the other end, as the kernel reports it. */
     public record PeerProcess(long pid, long uid) {}
@@ -58,8 +60,7 @@ public final class TransferChannel implements TransferSink, Closeable {
         try {
             int descriptor = Epoll.isAvailable() ? NioDescriptors.of(channel) : NioDescriptors.UNKNOWN;
             if (descriptor == NioDescriptors.UNKNOWN) {
-                throw new IOException(
-                        "an upgrade needs Linux, Netty's native library and the Java options of bin/millrace");
+                throw new IOException(UNSUPPORTED);
             }
             calls = new Socket(descriptor);
             channel.configureBlocking(false);
@@ -72,6 +73,10 @@ public final class TransferChannel implements TransferSink, Closeable {
     }
 
     public static TransferChannel connect(Path socket) throws IOException {
+        // This loads the native library, which on a busy machine can outlast the node's wait for the first message.
+        if (!Epoll.isAvailable()) {
+            throw new IOException(UNSUPPORTED);
+        }
         return new TransferChannel(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
     }
 
