@@ -27,7 +27,10 @@ final class Http2Spec {
     private static final Key<Integer> MAX_STREAMS = Key.withDefault(
             "max-streams", Scalars.whole(1, 10_000), "100", "Maximum concurrent streams per connection");
     private static final Key<Integer> WINDOW = Key.withDefault(
-            "window", Scalars.size("16KiB", "16MiB"), "64KiB", "Flow-control window for each request body");
+            "window",
+            Scalars.size("16KiB", "16MiB"),
+            "64KiB",
+            "Initial flow-control window for each request body. It grows to 4MiB, unless it is below the default");
     private static final Key<Integer> MAX_REQUESTS = Key.withDefault(
             "max-requests",
             Portions.offOrWhole(1, 1_000_000_000),

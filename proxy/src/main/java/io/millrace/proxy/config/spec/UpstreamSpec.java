@@ -65,7 +65,10 @@ final class UpstreamSpec {
             "Maximum connections per worker and endpoint, opened on demand. Requests with large headers have a"
                     + " separate set with the same limit");
     private static final Key<Integer> WINDOW = Key.withDefault(
-            "window", Scalars.size("16KiB", "16MiB"), "256KiB", "Flow-control window for each response body");
+            "window",
+            Scalars.size("16KiB", "16MiB"),
+            "256KiB",
+            "Initial flow-control window for each response body. It grows to 4MiB, unless it is below the default");
     static final Key<Values> HTTP2 = Key.section(
             "http2",
             new Section(List.of(MAX_STREAMS, MAX_CONNECTIONS, WINDOW)),

@@ -30,6 +30,7 @@ public final class MemoryBudget {
     private final List<WorkerMemory> workers = new CopyOnWriteArrayList<>();
     private final MemoryCensus measured = new MemoryCensus();
     private final AtomicLong estimatedBytes = new AtomicLong();
+    private final AtomicLong windowBytes = new AtomicLong();
     private final Map<ShedKind, LongAdder> shed = new EnumMap<>(ShedKind.class);
     private volatile long limitBytes = Long.MAX_VALUE / 2;
     private long nextLogNanos = NanoClock.now();
@@ -64,6 +65,17 @@ public final class MemoryBudget {
     /** How many holders of a kind were closed or refused. */
     public LongAdder shed(ShedKind kind) {
         return shed.computeIfAbsent(kind, absent -> new LongAdder());
+    }
+
+    /** Grants up to {@code wanted} bytes. All grants together are at most an eighth of the limit. */
+    int reserveWindow(int wanted) {
+        long most = limitBytes / 8;
+        long before = windowBytes.getAndUpdate(used -> Math.max(used, Math.min(most, used + wanted)));
+        return (int) Math.max(0, Math.min(wanted, most - before));
+    }
+
+    void releaseWindow(int bytes) {
+        windowBytes.addAndGet(-bytes);
     }
 
     long evenShareBytes() {

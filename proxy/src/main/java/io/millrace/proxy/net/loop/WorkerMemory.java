@@ -80,6 +80,15 @@ public final class WorkerMemory {
         return budget.evenShareBytes();
     }
 
+    /** By how much of {@code wanted} a receive window may grow; 0 if memory is short. {@link #releaseWindow} must follow. */
+    public int reserveWindow(int wanted) {
+        return published.totalBytes() > evenShareBytes() / 2 ? 0 : budget.reserveWindow(wanted);
+    }
+
+    public void releaseWindow(int bytes) {
+        budget.releaseWindow(bytes);
+    }
+
     /** Notes a read from a socket. Its bytes may end up in a buffer that has twice their size. */
     public void noteRead(int bytes) {
         noteGrowth(READ_BYTES + 2L * bytes);

@@ -412,7 +412,7 @@ final class FrameDispatcher implements FrameSink {
         if ((flags & FrameType.FLAG_ACK) != 0) {
             requireLength(payload, 0);
             count(Flood.IDLE_FRAMES);
-            connection.settings().onAcknowledged();
+            connection.onSettingsAcknowledged();
             return;
         }
         if (payload.readableBytes() % Frames.SETTING_BYTES != 0) {

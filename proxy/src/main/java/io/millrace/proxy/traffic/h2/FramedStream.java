@@ -52,6 +52,11 @@ public interface FramedStream {
     /** Lets the peer send as many bytes again. */
     void consumed(int bytes);
 
+    /** The same for bytes that nobody wants, which do not make the window grow. */
+    default void discarded(int bytes) {
+        consumed(bytes);
+    }
+
     /** Ends both directions at once, without an event. It counts against the peer unless this side failed or was done. */
     default void reset(ErrorCode code) {
         reset(code, code != ErrorCode.INTERNAL_ERROR && code != ErrorCode.NO_ERROR);

@@ -48,6 +48,8 @@ public final class Http2Connection implements SocketHandler {
     private final SettingsExchange settings;
     private final FrameDispatcher frames;
     private final FrameReader reader;
+    private final WindowGrowth windows;
+    private final long begunNanos;
 
     private boolean over;
     private boolean paused;
@@ -80,6 +82,8 @@ public final class Http2Connection implements SocketHandler {
         this.resets = new ResetSender(this, worker);
         this.settings = new SettingsExchange(this, limits, server);
         this.frames = new FrameDispatcher(this, worker, owner, limits, guard);
+        this.windows = new WindowGrowth(worker.memory(), limits);
+        this.begunNanos = worker.nowNanos();
         this.reader = new FrameReader(frames, worker.allocator(), server);
     }
 
@@ -304,6 +308,7 @@ public final class Http2Connection implements SocketHandler {
         streams.clear();
         for (Http2Stream stream : open) {
             output.forget(stream);
+            windows.onEnded(stream);
             stream.connection = null;
             stream.onLost();
             owner.onStreamEnded(stream);
@@ -314,7 +319,15 @@ public final class Http2Connection implements SocketHandler {
 
     void add(Http2Stream stream, int streamId) {
         stream.begin(this, streamId, settings.peerWindowBytes(), settings.streamWindowBytes(), limits.windowBytes());
+        stream.openedNanos = worker.coarseNanos();
         streams.put(streamId, stream);
+    }
+
+    void onSettingsAcknowledged() {
+        settings.onAcknowledged();
+        if (!server) {
+            windows.limitToRoundTrip(worker.nowNanos() - begunNanos);
+        }
     }
 
     /** Whether nobody has opened the stream yet. */
@@ -325,7 +338,15 @@ public final class Http2Connection implements SocketHandler {
 
     /** Lets the peer send {@code bytes} more on a stream, once that is worth a frame. */
     void openWindow(Http2Stream stream, int bytes) {
-        int opened = stream.receiveWindow.giveBack(bytes);
+        sendUpdate(stream, stream.receiveWindow.giveBack(bytes));
+    }
+
+    /** The same for bytes that were passed on, which may change the size of the window. */
+    void onConsumed(Http2Stream stream, int bytes) {
+        sendUpdate(stream, windows.giveBack(stream, bytes, worker.coarseNanos()));
+    }
+
+    private void sendUpdate(Http2Stream stream, int opened) {
         if (opened > 0 && !over) {
             Frames.windowUpdate(output.room(Frames.WINDOW_UPDATE_BYTES), stream.id, opened);
         }
@@ -350,6 +371,7 @@ public final class Http2Connection implements SocketHandler {
     void remove(Http2Stream stream, ClosedStreams.End how) {
         streams.remove(stream.id);
         closed.add(stream.id, how);
+        windows.onEnded(stream);
         output.forget(stream);
         stream.connection = null;
     }

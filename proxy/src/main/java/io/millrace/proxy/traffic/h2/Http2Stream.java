@@ -29,6 +29,11 @@ public abstract class Http2Stream implements FramedStream {
     final Window sendWindow = new Window();
     final ReceiveWindow receiveWindow = new ReceiveWindow();
 
+    /** What {@link WindowGrowth} has added to the receive window. */
+    int grownBytes;
+    /** When the receive window was last opened. */
+    long openedNanos;
+
     /** @param lastingBytes what is received ahead as soon as the peer knows this side's settings */
     final void begin(Http2Connection carrier, int streamId, int sendBytes, int receiveBytes, int lastingBytes) {
         assert connection == null && unsent == null && !inQueue;
@@ -179,6 +184,13 @@ public abstract class Http2Stream implements FramedStream {
     /** Received bytes are no longer held: the peer may send as many anew. */
     @Override
     public final void consumed(int bytes) {
+        if (connection != null && !remoteEnded) {
+            connection.onConsumed(this, bytes);
+        }
+    }
+
+    @Override
+    public final void discarded(int bytes) {
         if (connection != null && !remoteEnded) {
             connection.openWindow(this, bytes);
         }

@@ -9,7 +9,7 @@ package io.millrace.proxy.traffic.h2;
  */
 final class ReceiveWindow {
 
-    private int returnAtBytes;
+    private int sizeBytes;
     private int openBytes;
     private int returnedBytes;
 
@@ -24,9 +24,15 @@ final class ReceiveWindow {
      *     measure, since the peer may never have more than that on the way
      */
     void reset(int initialBytes, int lastingBytes) {
-        returnAtBytes = Math.min(initialBytes, lastingBytes) / 2;
+        sizeBytes = Math.min(initialBytes, lastingBytes);
         openBytes = initialBytes;
         returnedBytes = 0;
+    }
+
+    /** Changes the size by {@code bytes}, which the caller adds to the update that {@link #giveBack} has just returned. */
+    void resize(int bytes) {
+        openBytes += bytes;
+        sizeBytes += bytes;
     }
 
     /** Takes a frame in. Returns false, and takes nothing, when the peer was not allowed so much. */
@@ -41,7 +47,7 @@ final class ReceiveWindow {
     /** Bytes are no longer held here. Returns by how much to open the window now; 0 for not yet. */
     int giveBack(int bytes) {
         returnedBytes += bytes;
-        if (returnedBytes < returnAtBytes) {
+        if (returnedBytes < sizeBytes / 2) {
             return 0;
         }
         int opened = returnedBytes;

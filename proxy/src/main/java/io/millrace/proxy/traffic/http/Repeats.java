@@ -71,7 +71,7 @@ public final class Repeats implements Load.Waiter {
         Endpoint endpoint = call.upstream().endpoint();
         long uploadQuietNanos = downstream.requestComplete() ? 0 : exchange.quietNanos();
         EndpointBlame.connectionLost(call.upstream(), call.passage, answerBegun, uploadQuietNanos, worker.nowNanos());
-        if (call.sent() && !answerBegun && repeatable() && tryReplay()) {
+        if (call.sent() && !answerBegun && (repeatable() || mayHaveCrossedClose()) && tryReplay()) {
             call.leaveUpstream(Failure.ANSWER_CUT.word());
             replay(endpoint);
         } else {
@@ -155,16 +155,25 @@ public final class Repeats implements Load.Waiter {
      * body or one that was kept whole.
      */
     private boolean repeatable() {
-        if (!request.hasHead() || !request.head().method().idempotent() || call.receiver.sawInterim()) {
+        if (!idempotent() || call.receiver.sawInterim()) {
             return false;
         }
-        return keepsBody()
+        return policy() != null
                 ? downstream.requestComplete() && call.sentBody.whole()
                 : !call.sentBody.begun() && request.head().framing() == BodyFraming.NONE;
     }
 
+    /** A backend may close an idle connection just as a request arrives. The rest of the body follows on the next one. */
+    private boolean mayHaveCrossedClose() {
+        return call.upstream().reused() && idempotent() && call.sentBody.whole() && !call.receiver.sawInterim();
+    }
+
     boolean keepsBody() {
-        return policy() != null && request.hasHead() && request.head().method().idempotent();
+        return idempotent() && (policy() != null || call.upstream().reused());
+    }
+
+    private boolean idempotent() {
+        return request.hasHead() && request.head().method().idempotent();
     }
 
     // ---- limits
@@ -248,6 +257,9 @@ public final class Repeats implements Load.Waiter {
         pool.counters().replays().increment();
         search.finder.avoidIdle();
         search.again();
+        if (call.sent() && !downstream.requestComplete()) {
+            call.sendRest();
+        }
     }
 
     private void setWaiting(boolean now) {

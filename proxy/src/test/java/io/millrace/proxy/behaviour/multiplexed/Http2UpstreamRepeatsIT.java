@@ -79,12 +79,12 @@ class Http2UpstreamRepeatsIT {
         // end, statuses of: GET, GET without a budget, POST, PUT whose body has begun
         "GOAWAY_WITHOUT_IT, 200, 200, 200, 200",
         "GOAWAY_WITHOUT_IT_AND_CLOSE, 200, 200, 200, 200",
-        "GOAWAY_WITH_IT, 200, 502, 502, 502",
-        "GOAWAY_WITH_LATER_ONES, 200, 502, 502, 502",
+        "GOAWAY_WITH_IT, 200, 502, 502, 200",
+        "GOAWAY_WITH_LATER_ONES, 200, 502, 502, 200",
         "REFUSED_STREAM, 200, 200, 200, 200",
         "INTERNAL_ERROR, 200, 502, 502, 502",
         "PROTOCOL_ERROR, 200, 502, 502, 502",
-        "CLOSE, 200, 502, 502, 502",
+        "CLOSE, 200, 502, 502, 200",
         "INTERIM_ANSWER_AND_GOAWAY_WITHOUT_IT, 502, 502, 502, 502",
     })
     void aRequestIsSentAgainWhereNothingWasDoneOrNothingIsDoneTwice(

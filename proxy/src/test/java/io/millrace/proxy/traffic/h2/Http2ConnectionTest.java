@@ -46,7 +46,7 @@ class Http2ConnectionTest {
 
     private void begin(boolean server, int streams) {
         onLoop(() -> {
-            Http2Limits limits = new Http2Limits(streams, 65_535, 65_535, 4096, true);
+            Http2Limits limits = new Http2Limits(streams, 65_535, 65_535, 4096, true, false);
             connection = new Http2Connection(worker, socket, owner, limits, server);
             connection.begin();
             socket.begin(true);
@@ -280,7 +280,7 @@ class Http2ConnectionTest {
     }
 
     /** Takes everything, and says nothing unless it is told to. */
-    private static final class SilentStream extends Http2Stream {
+    static final class SilentStream extends Http2Stream {
         private void answer() {
             FieldEncoder.status(beginFields(100), 200);
             endFields(true);

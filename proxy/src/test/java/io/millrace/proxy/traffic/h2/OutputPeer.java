@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class OutputPeer implements AutoCloseable {
     private static final int INITIAL_WINDOW = 4;
-    private static final Http2Limits LIMITS = new Http2Limits(100, 65_535, 1 << 20, 64 << 10, true);
+    private static final Http2Limits LIMITS = new Http2Limits(100, 65_535, 1 << 20, 64 << 10, true, false);
     private static final byte[] TRAILERS = "a: b\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final MemorySocket socket = new MemorySocket();

@@ -45,7 +45,7 @@ final class StreamPeer implements AutoCloseable {
     }
 
     private static final int STREAM = 5;
-    private static final Http2Limits LIMITS = new Http2Limits(10, 65_535, 1 << 20, 64 << 10, true);
+    private static final Http2Limits LIMITS = new Http2Limits(10, 65_535, 1 << 20, 64 << 10, true, false);
 
     private final MemorySocket socket = new MemorySocket();
     private final List<String> told = new ArrayList<>();

@@ -43,6 +43,7 @@ final class FileBody extends Deadline implements BodySource {
 
     private final Worker worker;
     private final OpenFile file;
+    private final long start;
     private final long end;
     private final @Nullable SendableFile sendable;
 
@@ -53,6 +54,7 @@ final class FileBody extends Deadline implements BodySource {
     private @Nullable ByteBuf ahead;
     private long aheadStart;
     private boolean sentFromFile;
+    private boolean verified;
     private boolean closed;
 
     /** Ownership: takes one reference to {@code file}. */
@@ -60,6 +62,7 @@ final class FileBody extends Deadline implements BodySource {
         this.worker = worker;
         this.variant = variant;
         this.file = file;
+        this.start = range.start();
         this.position = range.start();
         this.end = range.start() + range.length();
         this.sendable = range.length() >= MIN_SENDFILE_BYTES ? file.sendable() : null;
@@ -86,7 +89,8 @@ final class FileBody extends Deadline implements BodySource {
 
     /*
      * The kernel reads the file's pages only when it transmits them, which for a slow client is much later. So the last
-     * byte, which completes the response, waits until all others are transmitted and the file is found unchanged.
+     * byte, which completes the response, waits until all others are transmitted and the file is found unchanged,
+     * or only appended to.
      */
     private void sendFile(SendableFile from, boolean justRead, BodySink sink, FileSink direct) {
         sentFromFile = true;
@@ -102,12 +106,27 @@ final class FileBody extends Deadline implements BodySource {
             }
         } else {
             try {
-                file.check(false);
-                position += direct.send(from, position, 1);
+                if (verified || !file.isWritten(false)) {
+                    position += direct.send(from, position, 1);
+                } else {
+                    verify(sink);
+                }
             } catch (IOException failed) {
                 fail(sink, failed);
             }
         }
+    }
+
+    private void verify(BodySink sink) {
+        file.threads().execute(() -> {
+            try {
+                file.requireAppended(start, end, null);
+                verified = true;
+                sink.readAgain();
+            } catch (IOException failed) {
+                fail(sink, failed);
+            }
+        });
     }
 
     private void prefetch(BodySink sink) {

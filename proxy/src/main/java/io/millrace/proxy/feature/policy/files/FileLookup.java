@@ -165,11 +165,14 @@ final class FileLookup {
         }
         boolean kept = false;
         try {
+            if (!small) {
+                file.allowGrowth();
+            }
             boolean inMemory = small || result.largeBytes() + size <= largeBytes;
             // After a rename since the lookup, the open file would be another one.
             ByteBuf content = inMemory ? file.read(0, (int) size, true, worker.allocator()) : null;
-            if (!inMemory) {
-                file.check(true);
+            if (!inMemory && file.isWritten(true)) {
+                file.requireAppended(0, size, null);
             }
             FileSnapshot snapshot =
                     content != null && size >= FileBody.MIN_SENDFILE_BYTES ? FileSnapshot.of(content) : null;

@@ -94,10 +94,7 @@ final class FileVariant {
     boolean isStale() {
         try {
             boolean inMemory = snapshot != null || (content != null && size() < FileBody.MIN_SENDFILE_BYTES);
-            if (file != null && !inMemory) {
-                file.check(true);
-            }
-            return false;
+            return file != null && !inMemory && file.isWritten(true);
         } catch (IOException changed) {
             return true;
         }

@@ -55,6 +55,9 @@ final class OpenFile {
 
     private int references = 1;
 
+    /** Set only during the lookup. */
+    private @Nullable BlockChecksums checksums;
+
     private OpenFile(Entry entry, @Nullable FileThreads threads, boolean local) throws IOException {
         this.entry = entry;
         this.channel = FileChannel.open(entry.realPath(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
@@ -96,7 +99,12 @@ final class OpenFile {
         return sendable;
     }
 
-    /** Reads a range, and then {@linkplain #check checks} that it belongs to this version. */
+    /** Lets this version be read even after the file has grown, where {@link BlockChecksums} allows. For the lookup only. */
+    void allowGrowth() throws IOException {
+        checksums = BlockChecksums.of(entry, channel);
+    }
+
+    /** Reads a range of this version. {@code stillNamed} is for the lookup; see {@link #isWritten}. */
     ByteBuf read(long position, int bytes, boolean stillNamed, ByteBufAllocator allocator) throws IOException {
         ByteBuf data = allocator.directBuffer(bytes, bytes);
         try {
@@ -105,7 +113,12 @@ final class OpenFile {
                     throw new ChangedException();
                 }
             }
-            check(stillNamed);
+            if (isWritten(stillNamed)) {
+                if (stillNamed && checksums == null) {
+                    allowGrowth();
+                }
+                requireAppended(position, position + bytes, data.clear());
+            }
             return data.retain();
         } finally {
             data.release();
@@ -124,24 +137,38 @@ final class OpenFile {
                 done += moved;
             }
         }
-        check(false);
+        if (isWritten(false)) {
+            requireAppended(position, position + bytes, null);
+        }
+    }
+
+    /** Throws unless the file has grown, and this range is as it was. {@code copy} gets its bytes. */
+    void requireAppended(long from, long to, @Nullable ByteBuf copy) throws IOException {
+        if (checksums == null) {
+            throw new ChangedException();
+        }
+        checksums.verify(channel, from, to, copy);
+        // Last, because an append changes the time before the size.
+        if (channel.size() <= entry.attributes().size()) {
+            throw new ChangedException();
+        }
     }
 
     /**
-     * Throws if the file was written to. One that was deleted or renamed over keeps its content, so that counts
-     * as a change only with {@code stillNamed}.
+     * Whether the file was written to. One that was deleted or renamed over keeps its content, so that throws only
+     * with {@code stillNamed}.
      *
      * <p>With a {@link #sendable} this does not wait for the disk, since an open file keeps its path in the kernel's cache.
      */
-    void check(boolean stillNamed) throws IOException {
+    boolean isWritten(boolean stillNamed) throws IOException {
         BasicFileAttributes now = attributesNow();
-        boolean unchanged =
-                (now != null && Objects.equals(now.fileKey(), entry.attributes().fileKey()))
-                        ? isSameVersion(now, entry.attributes())
-                        : !stillNamed && isUnchangedWithoutName();
-        if (!unchanged) {
+        if (now != null && Objects.equals(now.fileKey(), entry.attributes().fileKey())) {
+            return !isSameVersion(now, entry.attributes());
+        }
+        if (stillNamed) {
             throw new ChangedException();
         }
+        return !isUnchangedWithoutName();
     }
 
     /** Java has no {@code fstat}. Without {@code /proc}, only the size can be compared. */

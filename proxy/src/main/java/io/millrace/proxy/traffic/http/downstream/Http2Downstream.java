@@ -51,8 +51,8 @@ public final class Http2Downstream extends MultiplexedDownstream implements Http
 
     private static final Logger LOG = LoggerFactory.getLogger(Http2Downstream.class);
 
-    /** Given back as soon as it has come, so it bounds what is on the line only: enough for 100 MB/s over 10 ms. */
-    private static final int CONNECTION_WINDOW_BYTES = 1024 * 1024;
+    /** Given back as soon as it has come, so it bounds what is on the line only: enough for 100 MB/s over 80 ms. */
+    private static final int CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
 
     private static final int MOST_SPARE = 64;
 
@@ -86,8 +86,13 @@ public final class Http2Downstream extends MultiplexedDownstream implements Http
         super(owner, http, counters, running, HttpSettings::http2);
         this.socket = socket;
         int listBytes = settings.rules().maxHeadBytes();
-        Http2Limits allowed =
-                new Http2Limits(limits.maxStreams(), limits.windowBytes(), CONNECTION_WINDOW_BYTES, listBytes, true);
+        Http2Limits allowed = new Http2Limits(
+                limits.maxStreams(),
+                limits.windowBytes(),
+                CONNECTION_WINDOW_BYTES,
+                listBytes,
+                true,
+                limits.windowBytes() >= Http2Settings.DEFAULT.windowBytes());
         this.connection = new Http2Connection(worker, socket, this, allowed, true);
     }
 

@@ -323,7 +323,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         if (dropped > LINGER_BYTES) {
             stream.reset(ErrorCode.NO_ERROR);
         } else {
-            stream.consumed(bytes);
+            stream.discarded(bytes);
         }
     }
 

@@ -54,8 +54,11 @@ final class Http2Upstream extends SharedUpstream
     /** As for answers in HTTP/1.1: backends are the operator's own. */
     private static final int HEADER_LIST_BYTES = 64 * 1024;
 
-    /** What all streams together may have on the way, 4 MiB: it opens again as soon as bytes have come, so it only has to span the line. */
-    private static final int CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
+    /** What all streams together may have on the way, 8 MiB: it opens again as soon as bytes have come, so it only has to span the line. */
+    private static final int CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
+
+    /** The default. A smaller window was chosen to save memory, and stays fixed. */
+    private static final int GROWING_WINDOW_BYTES = 256 * 1024;
 
     /** What servers take that do not say it, 8 KiB: nginx, Apache and Tomcat unless they are told otherwise. */
     private static final int USUAL_HEAD_BYTES = 8 * 1024;
@@ -114,7 +117,8 @@ final class Http2Upstream extends SharedUpstream
         this.openedNanos = heardNanos;
         int windowBytes = pool.http2().windowBytes();
         int connectionBytes = Math.max(CONNECTION_WINDOW_BYTES, 2 * windowBytes);
-        Http2Limits limits = new Http2Limits(0, windowBytes, connectionBytes, HEADER_LIST_BYTES, false);
+        Http2Limits limits = new Http2Limits(
+                0, windowBytes, connectionBytes, HEADER_LIST_BYTES, false, windowBytes >= GROWING_WINDOW_BYTES);
         this.connection = new Http2Connection(worker, socket, this, limits, false);
         endpoint.sharedCounters().connections().increment();
         worker.memory().add(this);

@@ -4,20 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import java.io.ByteArrayOutputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,11 +44,14 @@ final class LargeFilesIT {
         OVERWRITTEN,
         OVERWRITTEN_AND_DELETED,
         REWRITTEN,
+        REWRITTEN_LONGER,
+        APPENDED,
+        PATCHED_AND_APPENDED,
         RENAMED_OVER,
         DELETED;
 
         boolean keepsContent() {
-            return this == RENAMED_OVER || this == DELETED;
+            return this == RENAMED_OVER || this == APPENDED || this == DELETED;
         }
 
         void apply(Path file, int size) throws IOException {
@@ -62,6 +70,15 @@ final class LargeFilesIT {
                     Files.delete(file);
                 }
                 case REWRITTEN -> Files.write(file, new byte[size]);
+                case REWRITTEN_LONGER -> Files.write(file, new byte[size + 10]);
+                case APPENDED -> Files.write(file, new byte[10], StandardOpenOption.APPEND);
+                case PATCHED_AND_APPENDED -> {
+                    APPENDED.apply(file, size);
+                    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+                        open.seek(size / 4 * 3);
+                        open.writeLong(0);
+                    }
+                }
                 case RENAMED_OVER ->
                     Files.move(Files.write(root.resolve("next"), new byte[size]), file, StandardCopyOption.ATOMIC_MOVE);
                 case DELETED -> Files.delete(file);
@@ -213,6 +230,32 @@ final class LargeFilesIT {
                     .isTrue();
         }
         Await.until("the snapshot is closed", () -> !hasSnapshot.getAsBoolean());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web, 20000", "web, 2000000", "shaped, 2000000"})
+    void aFileThatKeepsGrowingIsServedAsItWasOpened(String listener, int size) throws Exception {
+        String name = "log-" + listener + size;
+        write(name, size);
+        Path file = root.resolve(name);
+        try (Background writer = new Background();
+                RawClient client = RawClient.connect(node.address(listener))) {
+            var unused = writer.start(() -> {
+                try (OutputStream log = new FileOutputStream(file.toFile(), true)) {
+                    while (!Thread.currentThread().isInterrupted()) {
+                        log.write('x');
+                        LockSupport.parkNanos(100_000);
+                    }
+                }
+                return null;
+            });
+            for (int i = 0; i < 10; i++) {
+                byte[] body = client.exchange(request(name, "")).body();
+
+                assertThat(body.length).isGreaterThanOrEqualTo(size);
+                assertThat(Arrays.mismatch(body, Files.readAllBytes(file))).isIn(-1, body.length);
+            }
+        }
     }
 
     @Test
