@@ -15,7 +15,7 @@ spec:
       labels: { app.kubernetes.io/name: millrace }
     spec:
       serviceAccountName: millrace
-      terminationGracePeriodSeconds: 45      # above node.shutdown-delay plus node.shutdown-grace
+      terminationGracePeriodSeconds: 50      # above node.shutdown-delay plus node.shutdown-grace, with time to store a cache
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

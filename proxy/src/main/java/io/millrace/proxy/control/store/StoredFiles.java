@@ -267,6 +267,11 @@ public final class StoredFiles {
         });
     }
 
+    /** The free space of the disk. */
+    public long usableBytes() {
+        return directory.path().toFile().getUsableSpace();
+    }
+
     /** Deletes a file now, so that no crash brings it back. Returns false if it is still there. */
     public boolean remove(String name) {
         Path file = resolve(name);

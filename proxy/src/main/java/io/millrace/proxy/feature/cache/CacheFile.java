@@ -96,7 +96,7 @@ final class CacheFile {
             byte type = message.kind().equals(CacheTransfer.ENTRIES) ? ENTRIES : REMOVALS;
             new Block(type, message.body().readAllBytes()).write(file);
         };
-        boolean complete = responses.copy(blocks, maxBytes - file.position(), inTime);
+        boolean complete = responses.copyByLastUse(blocks, maxBytes - file.position(), inTime);
         new Block(END, new byte[0]).write(file);
         return complete;
     }

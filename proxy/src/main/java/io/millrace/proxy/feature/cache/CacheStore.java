@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Policy;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -115,6 +116,16 @@ final class CacheStore {
     Iterable<Map.Entry<String, List<StoredResponse>>> all() {
         return () -> index.asMap().entrySet().stream()
                 .map(entry -> Map.entry(entry.getKey(), entry.getValue().variants))
+                .iterator();
+    }
+
+    /** The same, the most recently used first. */
+    Iterable<Map.Entry<String, List<StoredResponse>>> byLastUse(long nowNanos) {
+        record Use(long agoNanos, String url, Resource resource) {}
+        return () -> index.asMap().entrySet().stream()
+                .map(entry -> new Use(nowNanos - entry.getValue().touchedNanos, entry.getKey(), entry.getValue()))
+                .sorted(Comparator.comparingLong(Use::agoNanos))
+                .map(use -> Map.entry(use.url(), use.resource().variants))
                 .iterator();
     }
 

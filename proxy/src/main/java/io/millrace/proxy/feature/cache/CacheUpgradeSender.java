@@ -67,16 +67,26 @@ final class CacheUpgradeSender {
 
     void copy(TransferSink successor, LongSupplier clock) throws IOException {
         long deadlineNanos = clock.getAsLong() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
-        if (!copy(successor, successor.freeMemoryBytes() / 2, () -> clock.getAsLong() - deadlineNanos < 0)) {
+        if (!copy(
+                store.all(), successor, successor.freeMemoryBytes() / 2, () -> clock.getAsLong() - deadlineNanos < 0)) {
             LOG.warn("upgrade: the cache is too large to copy in full; the successor gets {} URLs", copied.size());
         }
     }
 
-    /** Returns false if a limit ended the copy. */
-    boolean copy(TransferSink successor, long maxBytes, BooleanSupplier inTime) throws IOException {
+    /** For a node that no longer serves. Returns false if a limit ended the copy. */
+    boolean copyByLastUse(TransferSink file, long maxBytes, BooleanSupplier inTime) throws IOException {
+        return copy(store.byLastUse(NanoClock.now()), file, maxBytes, inTime);
+    }
+
+    private boolean copy(
+            Iterable<Map.Entry<String, List<StoredResponse>>> entries,
+            TransferSink successor,
+            long maxBytes,
+            BooleanSupplier inTime)
+            throws IOException {
         long roomBytes = maxBytes;
         boolean complete = true;
-        for (Map.Entry<String, List<StoredResponse>> entry : store.all()) {
+        for (Map.Entry<String, List<StoredResponse>> entry : entries) {
             List<StoredResponse> variants = entry.getValue();
             for (StoredResponse each : variants) {
                 roomBytes -= each.indexBytes(entry.getKey()) + each.body.length();

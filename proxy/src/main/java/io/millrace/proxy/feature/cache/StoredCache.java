@@ -29,16 +29,15 @@ final class StoredCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredCache.class);
     private static final int MAX_BYTES = 1 << 30;
-    private static final int COPY_SECONDS = 3;
+    private static final int COPY_SECONDS = 5;
 
-    private final StateDirectory directory;
     private final StoredFiles files;
     private final Purges purges;
 
     private volatile boolean removed;
 
     StoredCache(StateDirectory directory, Purges purges) {
-        this.directory = directory;
+
         this.files = directory.files("cache", MAX_BYTES, StoredFiles.Option.SECRET);
         this.purges = purges;
     }
@@ -74,7 +73,7 @@ final class StoredCache {
         long beganNanos = NanoClock.now();
         BooleanSupplier inTime = () -> NanoClock.now() - beganNanos < TimeUnit.SECONDS.toNanos(COPY_SECONDS);
         Future<Boolean> written = files.saveStream(NAME, out -> {
-            long maxBytes = Math.min(MAX_BYTES, directory.path().toFile().getUsableSpace() / 2);
+            long maxBytes = Math.min(MAX_BYTES, files.usableBytes() / 2);
             if (!CacheFile.write(out, header(routes), responses, maxBytes, inTime)) {
                 LOG.warn(
                         "cache: only a part is stored; the limits are {} s and {}",

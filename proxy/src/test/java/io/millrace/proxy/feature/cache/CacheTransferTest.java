@@ -193,6 +193,16 @@ class CacheTransferTest {
     }
 
     @Test
+    void aFileThatCannotHoldAllHasTheLastUsed(@TempDir Path directory) throws IOException {
+        List.of("a/1", "a/2", "a/3").forEach(url -> put(url, "route", "en", 300_000));
+        old.variants("a/2", TimeUnit.SECONDS.toNanos(5));
+
+        CacheFile.read(new ByteArrayInputStream(file(directory, 500_000)), at(100_000, 0), next);
+
+        assertThat(copiedUrls()).containsExactly("a/2");
+    }
+
+    @Test
     void aFileKeepsToItsSizeAndAnyDamageIsFound(@TempDir Path directory) throws IOException {
         List.of("a/1", "a/2").forEach(url -> put(url, "route", "en", 300_000));
         byte[] file = file(directory, 500_000);

@@ -75,7 +75,7 @@ final class LargeFilesIT {
                 case PATCHED_AND_APPENDED -> {
                     APPENDED.apply(file, size);
                     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-                        open.seek(size / 4 * 3);
+                        open.seek(size / 4 * 3L);
                         open.writeLong(0);
                     }
                 }
