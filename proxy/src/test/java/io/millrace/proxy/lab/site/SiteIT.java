@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(OwnNetwork.class)
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class SiteIT {
-    private static final long SHORT_SEED = 1;
+    /** It draws an upgrade, a restart, a full disk, a drill and two rollbacks, around an outage of every server. */
+    private static final long SHORT_SEED = 2_746_067;
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
