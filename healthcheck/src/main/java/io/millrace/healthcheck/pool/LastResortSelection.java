@@ -102,14 +102,14 @@ final class LastResortSelection {
 
     /** While the pool fails open, the members that no other has outlived keep their sticky clients, in any tier. */
     void addKeepers(BitSet keepers, List<Member> members) {
-        if (!failsOpen || workedNanos == null) {
+        if (!failsOpen) {
             return;
         }
         for (Member member : members) {
             if (member.health() == Health.DOWN
                     && !member.drilled()
                     && member.plan().admin() != AdminState.MAINTENANCE
-                    && member.healthSinceNanos() - workedNanos > 0) {
+                    && (workedNanos == null || member.healthSinceNanos() - workedNanos > 0)) {
                 keepers.set(member.index());
             }
         }

@@ -20,6 +20,11 @@ class PoolOutageTest {
     private final MonitorRig rig = new MonitorRig();
 
     private void start(LastResort lastResort, boolean checked) {
+        apply(lastResort, checked);
+        rig.run(Duration.ofSeconds(3));
+    }
+
+    private void apply(LastResort lastResort, boolean checked) {
         TierPolicy tiers = new TierPolicy(
                 1.4,
                 MonitorRig.TIERS.minAvailable(),
@@ -31,7 +36,6 @@ class PoolOutageTest {
                 false,
                 lastResort);
         rig.apply(MonitorRig.plan(tiers, rig.twoZones(3, checked).members()));
-        rig.run(Duration.ofSeconds(3));
     }
 
     @ParameterizedTest
@@ -97,6 +101,17 @@ class PoolOutageTest {
 
         assertEquals(1, rig.share(1));
         assertEquals("{3, 4, 5}", rig.routing.keepers().toString());
+    }
+
+    @Test
+    void aNodeThatStartsDuringTheOutageKeepsTheClientsOfEveryTier() {
+        apply(LastResort.FAIL_OPEN, true);
+        rig.kill(0);
+        rig.kill(1);
+        rig.run(Duration.ofSeconds(5));
+
+        assertEquals(0, rig.share(1));
+        assertEquals(6, rig.routing.keepers().cardinality());
     }
 
     @Test

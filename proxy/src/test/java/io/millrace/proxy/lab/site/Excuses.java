@@ -115,14 +115,20 @@ record Excuses(History history) {
                         && earlier.path().equals(call.path()));
     }
 
+    /** If it ends before the checks have found all backends down, those that are down do lose their clients. */
+    private static boolean isCommonOutage(History.Period period) {
+        return period.kind() == Kind.FAILING
+                && period.targets().equals(Backend.ALL)
+                && period.untilMillis() - period.fromMillis() > RECOVERY_MILLIS;
+    }
+
     /** Whether the session could leave the backend of {@code before}. All backends failing together is no cause. */
     boolean justifiesMove(Call before, Call after) {
         String backend = before.detail();
         long fromMillis = before.startMillis() - RECOVERY_MILLIS;
         long untilMillis = after.endMillis();
         boolean unavailable = history.of(backend, Kind.DEAD, Kind.SLOW, Kind.FAILING, Kind.DRILL)
-                .filter(period ->
-                        period.kind() != Kind.FAILING || !period.targets().equals(Backend.ALL))
+                .filter(period -> !isCommonOutage(period))
                 .anyMatch(period -> period.overlaps(fromMillis, untilMillis));
         // A node hears of a change in the registry only when it next reaches it.
         boolean removed = history.had(backend, 0, untilMillis, Kind.DEREGISTERED);
