@@ -141,13 +141,16 @@ public final class ReloadRoutes {
         if (isCluster(body.scope()) || cluster.underWay()) {
             return inCluster(() -> cluster.rollBack(origin));
         }
-        if (reloads.previousOrNull() == null) {
-            throw new Problem(
-                    HttpResponseStatus.CONFLICT,
-                    "there is no previous configuration: no reload has changed anything since the start or the last"
-                            + " rollback");
+        // A guard may be reverting the same change.
+        synchronized (reloads) {
+            if (reloads.previousOrNull() == null) {
+                throw new Problem(
+                        HttpResponseStatus.CONFLICT,
+                        "there is no previous configuration: no reload has changed anything since the start or the last"
+                                + " rollback");
+            }
+            return respond(reloads.rollBack(false, "by " + origin), null);
         }
-        return respond(reloads.rollBack(false, "by " + origin), null);
     }
 
     private boolean isCluster(@Nullable OverrideScope scope) throws Problem {

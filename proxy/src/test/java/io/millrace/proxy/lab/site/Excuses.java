@@ -122,8 +122,21 @@ record Excuses(History history) {
                 && period.untilMillis() - period.fromMillis() > RECOVERY_MILLIS;
     }
 
-    /** Whether the session could leave the backend of {@code before}. All backends failing together is no cause. */
+    /** Both nodes may move a session of the table at once. One of their choices then gives way. */
     boolean justifiesMove(Call before, Call after) {
+        return mayLeave(before, after)
+                || (after.service() == Service.ACCOUNT
+                        && history.calls.stream()
+                                .filter(call -> call.service() == Service.ACCOUNT
+                                        && call.user().equals(after.user())
+                                        && !call.failed())
+                                .filter(call -> call.endMillis() >= before.startMillis() - RECOVERY_MILLIS
+                                        && call.startMillis() <= after.endMillis())
+                                .anyMatch(call -> mayLeave(call, after)));
+    }
+
+    /** Whether the session could leave the backend of {@code before}. All backends failing together is no cause. */
+    private boolean mayLeave(Call before, Call after) {
         String backend = before.detail();
         long fromMillis = before.startMillis() - RECOVERY_MILLIS;
         long untilMillis = after.endMillis();

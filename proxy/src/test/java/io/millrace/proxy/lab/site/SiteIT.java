@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The features work together. A seed fixes the events; their exact timing still depends on the machine. */
-@Tag("lab")
+@Tag("site")
 @ExtendWith(OwnNetwork.class)
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class SiteIT {
@@ -28,7 +28,6 @@ class SiteIT {
 
     /** Runs {@code millrace.test.seeds} seeds from {@code millrace.test.seed}, which is random by default. */
     @Test
-    @Tag("site")
     void freshSeeds(@TempDir Path directory) throws Exception {
         long first = Long.getLong("millrace.test.seed", new SplittableRandom().nextInt(1_000_000_000));
         for (long seed = first; seed < first + Integer.getInteger("millrace.test.seeds", 20); seed++) {
@@ -37,7 +36,6 @@ class SiteIT {
     }
 
     @Test
-    @Tag("site")
     void rollbacksAndRestartsKeepWhatCoversAnOutage(@TempDir Path directory) throws Exception {
         SiteRun.check(
                 directory,
