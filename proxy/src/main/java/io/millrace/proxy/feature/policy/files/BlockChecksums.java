@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checksums of one version of a file. Size and time cannot distinguish an append from a longer rewrite; these can.
  *
- * <p>Threading: immutable; the methods block. Limits: computing them reads the whole file. So that is done once for each
- * version, and only for a file of up to 256 MiB that was written in the last hour.
+ * <p>Threading: immutable; the methods block. Limits: computing them reads the whole file. So that is done only for a file
+ * of up to 256 MiB that was written in the last hour, and a file that seems appended to keeps its earlier checksums. If
+ * that guess is wrong, a verification fails and the next lookup reads everything.
  */
 @NullMarked
 final class BlockChecksums {
@@ -30,22 +31,36 @@ final class BlockChecksums {
 
     private record Version(Object fileKey, long size, FileTime changed) {}
 
-    private static final Cache<Version, BlockChecksums> KNOWN = Caffeine.newBuilder()
+    private static final Cache<Object, BlockChecksums> KNOWN = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(4 << 20)
-            .<Version, BlockChecksums>weigher((version, each) -> OBJECT_BYTES + Integer.BYTES * each.sums.length)
+            .<Object, BlockChecksums>weigher((fileKey, each) -> OBJECT_BYTES + Integer.BYTES * each.sums.length)
             .build();
 
-    private final long size;
+    private final Version version;
     private final int[] sums;
 
-    private BlockChecksums(FileChannel file, long size) throws IOException {
-        this.size = size;
-        this.sums = new int[(int) ((size + BLOCK_BYTES - 1) / BLOCK_BYTES)];
+    private BlockChecksums(FileChannel file, Version version, @Nullable BlockChecksums earlier) throws IOException {
+        this.version = version;
+        this.sums = new int[(int) ((version.size() + BLOCK_BYTES - 1) / BLOCK_BYTES)];
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-        for (int i = 0; i < sums.length; i++) {
+        for (int i = earlier == null ? 0 : reuse(earlier, file, block); i < sums.length; i++) {
             sums[i] = read(file, i, block);
         }
+    }
+
+    /** Copies the checksums of the whole blocks that both have, if the first and last still match. Returns how many. */
+    private int reuse(BlockChecksums other, FileChannel file, ByteBuffer block) throws IOException {
+        // The other version is longer if a concurrent lookup saw the file later.
+        int shared = (int) (Math.min(version.size(), other.version.size()) / BLOCK_BYTES);
+        if (shared == 0
+                || version.size() == other.version.size()
+                || read(file, 0, block) != other.sums[0]
+                || read(file, shared - 1, block) != other.sums[shared - 1]) {
+            return 0;
+        }
+        System.arraycopy(other.sums, 0, sums, 0, shared);
+        return shared;
     }
 
     /** Null for a file beyond the limits. */
@@ -57,10 +72,10 @@ final class BlockChecksums {
             return null;
         }
         Version version = new Version(entry.attributes().fileKey(), size, changed);
-        BlockChecksums known = KNOWN.getIfPresent(version);
-        if (known == null) {
-            known = new BlockChecksums(file, size);
-            KNOWN.put(version, known);
+        BlockChecksums known = KNOWN.getIfPresent(version.fileKey());
+        if (known == null || !known.version.equals(version)) {
+            known = new BlockChecksums(file, version, known);
+            KNOWN.put(version.fileKey(), known);
         }
         return known;
     }
@@ -72,6 +87,7 @@ final class BlockChecksums {
         while (at < to) {
             int index = (int) (at / BLOCK_BYTES);
             if (read(file, index, block) != sums[index]) {
+                KNOWN.invalidate(version.fileKey());
                 throw new OpenFile.ChangedException();
             }
             int offset = (int) (at % BLOCK_BYTES);
@@ -86,7 +102,7 @@ final class BlockChecksums {
     /** Fills {@code block}, and returns its checksum. */
     private int read(FileChannel file, int index, ByteBuffer block) throws IOException {
         long start = (long) index * BLOCK_BYTES;
-        block.clear().limit((int) Math.min(BLOCK_BYTES, size - start));
+        block.clear().limit((int) Math.min(BLOCK_BYTES, version.size() - start));
         while (block.hasRemaining()) {
             if (file.read(block, start + block.position()) < 0) {
                 throw new OpenFile.ChangedException();

@@ -172,7 +172,8 @@ final class FileLookup {
             // After a rename since the lookup, the open file would be another one.
             ByteBuf content = inMemory ? file.read(0, (int) size, true, worker.allocator()) : null;
             if (!inMemory && file.isWritten(true)) {
-                file.requireAppended(0, size, null);
+                // A rewrite shows at the start. Each download verifies its own range.
+                file.requireAppended(0, 1, null);
             }
             FileSnapshot snapshot =
                     content != null && size >= FileBody.MIN_SENDFILE_BYTES ? FileSnapshot.of(content) : null;
