@@ -344,6 +344,7 @@ public final class Listener implements ConnectionOwner {
                     client.address(),
                     spoken,
                     new Capture.Result(cause, failure.word(), null, messageOrNull),
+                    0,
                     ageNanos);
         }
         ListenerSettings settings = settings();
@@ -366,11 +367,14 @@ public final class Listener implements ConnectionOwner {
             InetSocketAddress clientOrNull,
             AccessRecord.Spoken spoken,
             Capture.Result result,
+            int status,
             long ageNanos) {
         Capture.Arrival arrival =
                 new Capture.Arrival(name, spoken, clientOrNull == null ? null : clientOrNull.getAddress(), null, null);
         Capture capture = new Capture(arrival, null, worker.nowNanos() - ageNanos, false);
-        TapPoint.of(worker).end(capture, Capture.State.refused(new Course(), result));
+        Course course = new Course();
+        course.toldInstead(status);
+        TapPoint.of(worker).end(capture, Capture.State.refused(course, result));
     }
 
     /** Whether half of the listener's or the node's slots are taken. */
@@ -438,7 +442,7 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Counts a connection that found no slot. */
-    void countRefused(Worker worker, Supplier<InetSocketAddress> client, AccessRecord.Spoken spoken) {
+    void countRefused(Worker worker, Supplier<InetSocketAddress> client, AccessRecord.Spoken spoken, int status) {
         refused.increment();
         int limit = settings().maxConnections();
         Cause cause = limit > 0 && limit - open.get() <= process.limit() - process.open()
@@ -446,7 +450,7 @@ public final class Listener implements ConnectionOwner {
                 : Cause.NODE_FULL;
         outcomes.add(cause);
         if (TapPoint.of(worker).active()) {
-            tapRefused(worker, client.get(), spoken, new Capture.Result(cause, null), 0);
+            tapRefused(worker, client.get(), spoken, new Capture.Result(cause, null), status, 0);
         }
         if (refusalLog.tryTake(worker.coarseNanos())) {
             LOG.warn(
@@ -460,10 +464,11 @@ public final class Listener implements ConnectionOwner {
     }
 
     private void turnAway(Worker worker, TcpSocket socket, ListenerSettings settings) {
-        countRefused(worker, socket::remoteAddress, AccessRecord.Spoken.TCP);
         boolean readsHttp =
                 settings instanceof ListenerSettings.Http && settings.entrance().tls() == null;
-        if (readsHttp && process.tryBeginFarewell()) {
+        boolean responds = readsHttp && process.tryBeginFarewell();
+        countRefused(worker, socket::remoteAddress, AccessRecord.Spoken.TCP, responds ? 503 : 0);
+        if (responds) {
             LastWords.overloaded(worker, socket, process::farewellEnded);
         } else {
             socket.reset();

@@ -84,7 +84,7 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
         } else if (listener.waitsWhenFull()) {
             connection.close();
         } else {
-            listener.countRefused(worker, connection::remoteAddress, Spoken.UDP);
+            listener.countRefused(worker, connection::remoteAddress, Spoken.UDP, 0);
             connection.refuse();
         }
     }

@@ -117,8 +117,11 @@ public final class Timeline {
         begin(new Step("attempt", pool.name(), endpoint));
     }
 
+    /** A wait that is renewed, as by polling, stays one step. */
     public void waitFor(String kind, Pool pool) {
-        begin(new Step(kind, pool.name(), null));
+        if (current == null || !current.kind.equals(kind)) {
+            begin(new Step(kind, pool.name(), null));
+        }
     }
 
     private void begin(Step next) {

@@ -267,6 +267,19 @@ final class TapIT {
     }
 
     @Test
+    @ExpectedLog("connection turned away")
+    void findsAConnectionOverTheLimitByItsStatus() throws Exception {
+        node.edit(config("").replace("http2: { enabled: on }", "max-connections: 1"));
+        node.change("/reload", "{}");
+        Run tap = new Run("tap --status 5xx --limit 1");
+        try (RawClient first = RawClient.connect(address("web"))) {
+            first.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+            send(request("/"));
+            assertThat(tap.output()).contains("503 shed", "listener_full");
+        }
+    }
+
+    @Test
     void endsWithAnUpgrade() throws Exception {
         Run tap = new Run("tap");
         node.admin().release(message -> {});

@@ -32,6 +32,11 @@ final class TapPointIT implements TapPoint.Observer {
                 .toList();
         assertThat(open).filteredOn(each -> each.capture().closed()).containsExactly(open.get(0));
 
+        Timeline polling = open.get(2);
+        polling.waitFor("first_check", pool);
+        polling.waitFor("first_check", pool);
+        assertThat(polling.capture().steps()).hasSize(1);
+
         Timeline busy = open.get(1);
         for (int step = 1; step <= 100; step++) {
             busy.waitFor("wait " + step, pool);
