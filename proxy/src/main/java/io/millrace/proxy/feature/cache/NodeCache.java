@@ -53,10 +53,9 @@ final class NodeCache implements FeaturePart, UpgradePart, RollbackPart {
     private static final long MIB = 1024 * 1024;
     private static final long DEFAULT_BYTES = 256 * MIB;
 
-    private static final long INHERITED_MINUTES = 15;
     private static final StateMessage<Retained> RETAINED = new StateMessage<>("cache-rollback/1", Retained.class);
 
-    /** The IDs of the routes that only a rollback would use, and the size of the store. */
+    /** The IDs of the routes that a rollback may return to, and the size of the store. */
     record Retained(List<String> routes, long sizeBytes) {}
 
     private final NodeContext node;
@@ -263,18 +262,20 @@ final class NodeCache implements FeaturePart, UpgradePart, RollbackPart {
 
     @Override
     public void offer(TransferSink successor) throws IOException {
-        List<String> retained =
-                kept.stream().filter(id -> !routes.containsKey(id)).toList();
-        if (!retained.isEmpty()) {
-            successor.send(RETAINED.of(new Retained(retained, store().memory.limitBytes())));
+        // The active routes too, since the file may have been edited for the upgrade.
+        if (!kept.isEmpty()) {
+            successor.send(
+                    RETAINED.of(new Retained(List.copyOf(kept), store().memory.limitBytes())));
         }
     }
 
     private synchronized void inherit(Retained retained) {
+        if (routes.keySet().containsAll(retained.routes())) {
+            return;
+        }
         createStore(withinProcess(retained.sizeBytes()));
         checkpoints.put(RETAINED, Set.copyOf(retained.routes()));
-        var unused =
-                Objects.requireNonNull(thread).schedule(() -> forget(RETAINED), INHERITED_MINUTES, TimeUnit.MINUTES);
+        var unused = Objects.requireNonNull(thread).schedule(() -> forget(RETAINED), KEPT_MINUTES, TimeUnit.MINUTES);
     }
 
     @Override

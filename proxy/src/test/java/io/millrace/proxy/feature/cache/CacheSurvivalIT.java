@@ -243,6 +243,23 @@ class CacheSurvivalIT {
         assertThat(entries(node.node())).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {EDITED, "cache: off"})
+    @Tag("lab")
+    void aRollbackRestoresWhatAnEditForAnUpgradeDropped(String keys) throws Exception {
+        try (UpgradedNode upgraded = new UpgradedNode(directory.resolve("n0"), config("n0", CACHED, ""))) {
+            Config cached = upgraded.node().inForce().config();
+            fillAndFail(upgraded.node());
+            upgraded.edit(config("n0", keys, ""));
+            upgraded.upgrade();
+            assertThat(served(upgraded.node())).isEmpty();
+            send(upgraded.node(), "POST /succeeds");
+            upgraded.node().reload(cached);
+
+            assertThat(served(upgraded.node())).containsExactly("/a", "/b", "/d");
+        }
+    }
+
     @Test
     @Tag("lab")
     void anUpgradeCarriesWhatARollbackNeedsAndWritesNoFile() throws Exception {
