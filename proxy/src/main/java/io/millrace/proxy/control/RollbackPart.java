@@ -22,21 +22,12 @@ public interface RollbackPart {
         return List.of();
     }
 
-    /** What the part keeps for one rollback. No method may fail. */
+    /** What the part keeps for one rollback. */
     interface Saved {
-        /** Called before each reload that the rollback would undo; a guard window may have several. It may be refused. */
-        default void beforeReload(Config next) {}
-
-        /** The next {@link FeaturePart#prepare} is that of the rollback. */
-        default void beforeRollback() {}
-
-        /** Follows each attempt. A rollback that was not {@code applied} may be tried again. */
-        default void afterRollback(boolean applied) {}
-
         /**
-         * Called once and last: after the rollback, a refused reload, the next change, or 15 minutes. The next change
+         * Must not fail. Called once: after the rollback, a refused reload, the next change, or 15 minutes. The next change
          * takes its checkpoint and is applied first. Not called when the node stops.
          */
-        default void discard() {}
+        void discard();
     }
 }

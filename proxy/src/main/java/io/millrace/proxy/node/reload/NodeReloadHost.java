@@ -103,7 +103,6 @@ final class NodeReloadHost implements ReloadHost {
             Saved kept = saved;
             if (kept != null) {
                 kept.sessions().save(next);
-                kept.parts().forEach(part -> part.beforeReload(next));
             }
         }
 
@@ -117,15 +116,9 @@ final class NodeReloadHost implements ReloadHost {
             }
             node.tls().fallback(kept.tls());
             node.health().monitor().returnTo(kept.health());
-            kept.parts().forEach(RollbackPart.Saved::beforeRollback);
-            boolean applied = false;
             try {
                 swap.to(config);
-                applied = true;
             } finally {
-                for (RollbackPart.Saved part : kept.parts()) {
-                    part.afterRollback(applied);
-                }
                 node.tls().fallback(null);
                 node.health().monitor().inherit(Map.of());
             }

@@ -7,7 +7,6 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
-import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.transfer.TransferSink;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,12 +39,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the thread that applies a configuration; any thread counts and reads metrics.
  */
 @NullMarked
-final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
+final class JwtPart implements FeaturePart, UpgradePart {
     private static final StateMessage<WatchedKeys.Download> DOWNLOAD =
             new StateMessage<>("jwt-keys/1", WatchedKeys.Download.class);
     private static final StateMessage<KeyArchive.StoredKeys> ARCHIVED =
             new StateMessage<>("jwt-archive/1", KeyArchive.StoredKeys.class);
     private static final long MAX_CACHE_BYTES = 64L << 20;
+    private static final int MAX_UNUSED_FILES = 64;
 
     /** How long the source has to give the keys of a start, or to withdraw restored keys before they are used. */
     private static final long FIRST_READ_SECONDS = 3;
@@ -63,8 +64,8 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
     private final LongSupplier clock;
     private @Nullable KeyArchive archive;
 
-    /** During a rollback, the last reader of each key file; else empty. */
-    private volatile Map<String, WatchedKeys> returning = Map.of();
+    /** The last reader of each key file, oldest first. An earlier configuration may hold keys that have left the file. */
+    private final Map<String, WatchedKeys> fileReaders = new LinkedHashMap<>();
 
     /** Those that the node started with. A reload or an upgrade must not make it unready. */
     private volatile Set<KeySource> sinceStart = Set.of();
@@ -94,6 +95,7 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
             threads = OnDemandThread.pool("millrace-jwt", PasswordChecks.COMPUTING_THREADS, TokenChecks.MAX_PENDING);
             checks = new TokenChecks(threads, WallClock.source(), Math.min(MAX_CACHE_BYTES, runtime.maxMemory() / 16));
         }
+        noteFileReaders();
         List<WatchedKeys> added = sources.stream()
                 .filter(source -> !watched.containsKey(source))
                 .map(this::create)
@@ -152,16 +154,16 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
                 }));
     }
 
-    /** Gives a new reader the keys that its source last had. Returns whether there were any. */
+    /** Gives a new reader the keys that its source last had. Returns whether it now has keys that may be outdated. */
     private boolean restore(WatchedKeys keys) {
         KeySource source = keys.source();
         String url = source.url();
         if (url == null) {
-            WatchedKeys last = returning.get(source.location().label());
+            WatchedKeys last = fileReaders.get(source.location().label());
             if (last != null) {
                 keys.continueFrom(last);
             }
-            return last != null;
+            return true;
         }
         WatchedKeys.Download stored = keys.lastDownload() == null ? archive().find(url, source.trusted()) : null;
         if (stored != null) {
@@ -170,31 +172,16 @@ final class JwtPart implements FeaturePart, RollbackPart, UpgradePart {
         return stored != null;
     }
 
-    @Override
-    public RollbackPart.Saved checkpoint() {
-        return new RollbackPart.Saved() {
-            private final Map<String, WatchedKeys> readers = new HashMap<>();
-
-            @Override
-            public void beforeReload(Config next) {
-                noteReaders();
+    private void noteFileReaders() {
+        watched.forEach((source, keys) -> {
+            if (source.url() == null) {
+                fileReaders.remove(source.location().label());
+                fileReaders.put(source.location().label(), keys);
             }
-
-            @Override
-            public void beforeRollback() {
-                noteReaders();
-                returning = readers;
-            }
-
-            @Override
-            public void afterRollback(boolean applied) {
-                returning = Map.of();
-            }
-
-            private void noteReaders() {
-                watched.forEach((source, keys) -> readers.put(source.location().label(), keys));
-            }
-        };
+        });
+        while (fileReaders.size() > watched.size() + MAX_UNUSED_FILES) {
+            fileReaders.remove(fileReaders.keySet().iterator().next());
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.node.InProcessUpgrade;
@@ -262,6 +263,25 @@ final class KeptStateIT {
         Files.delete(keys);
         node.change("/rollback", "{}");
         assertThat(get("/").status()).isEqualTo(401);
+    }
+
+    /** A rollback has no checkpoint after an upgrade, or after 15 minutes. */
+    @Test
+    void aRollbackWithoutACheckpointDoesNotBringBackSuchAKeyEither() throws Exception {
+        good = good.replace("http://" + provider.address() + "/good", "keys.pem");
+        Path keys = Files.writeString(directory.resolve("keys.pem"), KEY.pem());
+        restart(good);
+        Config first = node.node().inForce().config();
+        Files.writeString(keys, OTHER.pem());
+        reload(wrong());
+        reload(good.replaceFirst("(?s)routes:.*", "routes: [ { respond: { status: 204 } } ]"));
+        Files.delete(keys);
+        node.node().reload(first);
+        assertThat(get("/").status()).isEqualTo(401);
+
+        Files.writeString(keys, KEY.pem() + OTHER.pem());
+        reload(good);
+        assertThat(get("/").status()).isEqualTo(200);
     }
 
     @Test
