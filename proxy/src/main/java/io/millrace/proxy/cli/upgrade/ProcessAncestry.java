@@ -2,6 +2,7 @@ package io.millrace.proxy.cli.upgrade;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,11 @@ import org.jspecify.annotations.NullMarked;
 record ProcessAncestry(List<Entry> chain, String controlGroups) {
     private static final Set<String> INITS =
             Set.of("tini", "tini-static", "docker-init", "podman-init", "dumb-init", "catatonit");
+    private static final Set<String> WRAPPERS = Set.of("su", "runuser", "sudo");
     private static final Set<String> SHELLS = Set.of("sh", "ash", "dash", "bash", "ksh", "zsh");
+
+    /** Their values are no scripts. */
+    private static final Set<String> INTERACTIVE_OPTIONS = Set.of("--rcfile", "--init-file");
 
     /** @param firstChild whether its parent has no older child */
     record Entry(long pid, long session, boolean firstChild, String name, List<String> command) {
@@ -37,7 +42,7 @@ record ProcessAncestry(List<Entry> chain, String controlGroups) {
 
         /** An orphan that was adopted is a later child, from another session. */
         boolean endsWith(Entry child) {
-            return INITS.contains(name)
+            return (INITS.contains(name) || WRAPPERS.contains(name))
                     ? child.firstChild
                     : runsScript() && (child.firstChild || child.session == session);
         }
@@ -46,6 +51,7 @@ record ProcessAncestry(List<Entry> chain, String controlGroups) {
         private boolean runsScript() {
             String program = command.get(0);
             return SHELLS.contains(program.substring(program.lastIndexOf('/') + 1))
+                    && Collections.disjoint(command, INTERACTIVE_OPTIONS)
                     && command.stream().skip(1).anyMatch(word -> !word.isEmpty() && !word.startsWith("-"));
         }
     }
