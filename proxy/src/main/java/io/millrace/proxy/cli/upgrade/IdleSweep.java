@@ -38,6 +38,10 @@ final class IdleSweep {
         });
         seen = next;
         idle.forEach(DownstreamConnection::abort);
+        if (elapsedNanos >= limits.grace().toNanos()) {
+            // This process learns of no reload or purge, so its credentials and cache may be out of date.
+            worker.connections().forEach(DownstreamConnection::refuseNewRequests);
+        }
         return idle.size();
     }
 }

@@ -42,6 +42,9 @@ public abstract class DownstreamConnection implements MemoryHolder {
     /** A successor serves: sends the client there if that loses no request, and shortens nothing else. Called repeatedly. */
     public void drainForUpgrade() {}
 
+    /** Follows {@link #drainForUpgrade} after the grace period: takes no further request. Called repeatedly. */
+    public void refuseNewRequests() {}
+
     public boolean overQuic() {
         return false;
     }

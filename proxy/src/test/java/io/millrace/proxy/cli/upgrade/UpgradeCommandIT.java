@@ -14,6 +14,7 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.tls.Certificates;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -410,6 +412,52 @@ final class UpgradeCommandIT {
             assertThat(old.onExit()).succeedsWithin(BOUND).returns(0, Process::exitValue);
         } finally {
             sender.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("upgrade")
+    void aDownloadThatOutlastsTheGracePeriodIsTheLastRequestOfItsConnection() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(RawClient.READ_MILLIS);
+            Files.writeString(file, """
+                    node: { workers: 1, shutdown-grace: 3s }
+                    listeners:
+                      - name: web
+                        bind: "127.0.0.1:%d"
+                        protocol: http
+                        timeouts: { request-head: 10m }
+                        routes: [ { match: { path: /download }, pool: slow }, { pool: p } ]
+                    pools:
+                      - { name: p, endpoints: [ "%s" ] }
+                      - { name: slow, endpoints: [ "127.0.0.1:%d" ] }
+                    """.formatted(web.getPort(), backend.address(), server.getLocalPort()));
+            drain = null;
+            start(Map.of());
+            ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+            try (RawClient idle = RawClient.connect(web);
+                    RawClient client = RawClient.connect(web).send("GET /download HTTP/1.1\r\nHost: a\r\n\r\n" + GET);
+                    RawClient source = RawClient.over(server.accept())) {
+                idle.sendSeen("GET / HTTP/1.1\r\n");
+                source.send("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+                Future<?> sending = sender.scheduleWithFixedDelay(
+                        () -> assertThatNoException().isThrownBy(() -> source.send("1\r\na\r\n")),
+                        0,
+                        100,
+                        TimeUnit.MILLISECONDS);
+                assertThat(upgrade().exitCode()).as(this::log).isZero();
+                Await.until(BOUND, this::log, () -> log().contains("closed 1 connections that carried no data"));
+
+                sending.cancel(false);
+                sender.submit(() -> source.send("1\r\nz\r\n0\r\n\r\n")).get();
+
+                assertThat(client.response().text()).endsWith("az");
+                ByteArrayOutputStream rest = new ByteArrayOutputStream();
+                client.drainTo(rest);
+                assertThat(rest.toString(StandardCharsets.ISO_8859_1)).isEmpty();
+            } finally {
+                sender.shutdownNow();
+            }
         }
     }
 

@@ -99,6 +99,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     private boolean draining;
     private boolean served;
     private boolean idleInUpgrade;
+    private boolean lastRequest;
 
     /** Whether the connection closes for a timeout or for memory, so that the rest of an upload gets no extra time. */
     private boolean evicted;
@@ -413,7 +414,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
 
     /** The answer is written: rests, goes on with the next request, or closes. */
     void answered(boolean keepAlive) {
-        if (!keepAlive || draining && pending == null) {
+        if (!keepAlive || lastRequest || draining && pending == null) {
             closeAfterAnswer();
             return;
         }
@@ -504,6 +505,14 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         if (served && !draining && !idleInUpgrade && socket.open() && idle()) {
             idleInUpgrade = true;
             worker.setDeadline(deadline, Math.min(UPGRADE_IDLE_NANOS, settings.clientIdleNanos()));
+        }
+    }
+
+    @Override
+    public void refuseNewRequests() {
+        lastRequest = true;
+        if (resting() && socket.open()) {
+            closeAfterAnswer();
         }
     }
 
