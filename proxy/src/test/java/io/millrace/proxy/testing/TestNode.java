@@ -101,6 +101,8 @@ public final class TestNode implements AutoCloseable {
     /** Makes the first http listener an https one with HTTP/3, or an http one again. */
     void serveHttp3(boolean on) throws IOException {
         Path pem = Files.createTempFile("http3", ".pem");
+        // The node watches the file for as long as it runs.
+        pem.toFile().deleteOnExit();
         try {
             X509Bundle bundle = Certificates.ecdsa("a", "a.test");
             Files.writeString(pem, bundle.getCertificatePathPEM() + bundle.getPrivateKeyPEM());
@@ -108,8 +110,6 @@ public final class TestNode implements AutoCloseable {
             node.reload(config(workers, on ? text.replaceFirst("(\\n +|, )protocol: http\\b", https) : text));
         } catch (Exception e) {
             throw new IOException(e);
-        } finally {
-            Files.delete(pem);
         }
     }
 
