@@ -168,7 +168,9 @@ public final class PeerComparison implements AutoCloseable {
             if (response.status() < 300 || response.fields().has("X-Backend")) {
                 seen.put("body", response.text());
             } else {
-                seen.keySet().removeAll(List.of("response content-type", "response x-content-type-options"));
+                seen.keySet()
+                        .removeAll(List.of(
+                                "response content-type", "response x-content-type-options", "response x-request-id"));
             }
             if (!response.fields().has("X-Backend")) {
                 seen.remove("response server");
