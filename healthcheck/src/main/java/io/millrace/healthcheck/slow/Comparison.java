@@ -166,10 +166,22 @@ final class Comparison {
         }
         if (others.isEmpty() || nowNanos - beganNanos > (promising ? LONGEST_ROUND_NANOS : ROUND_NANOS)) {
             end();
-        } else if (allowedTrials > 0) {
+        } else if (allowedTrials > 0 && !quickAgain(group, round.kinds(), lateNanos, nowNanos)) {
             offer(round, promising ? MAX_TRIALS : allowedTrials, wanted);
         }
         return null;
+    }
+
+    /** Whether the suspects' latest requests were all quick. A trial would then divert a client for nothing. */
+    private static boolean quickAgain(List<History> group, Kinds kinds, long lateNanos, long nowNanos) {
+        return History.since(group, nowNanos - ROUND_NANOS).stream()
+                        .filter(sample -> kinds.contains(sample.kind))
+                        .filter(sample -> sample.servedWithin(lateNanos) || sample.waitedNanos(nowNanos) > lateNanos)
+                        .sorted(Comparator.comparingLong(sample -> nowNanos - sample.sentNanos))
+                        .limit(FIRST_TRIALS)
+                        .filter(sample -> sample.servedWithin(lateNanos / 2))
+                        .count()
+                == FIRST_TRIALS;
     }
 
     /** A limit, or clients that wait, may keep all further requests from a slow endpoint. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A node in a process of its own, for what would hurt the test's process: here, few file descriptors. */
 public final class ChildNode implements AutoCloseable {
@@ -60,14 +61,18 @@ public final class ChildNode implements AutoCloseable {
         node.stop(Duration.ZERO);
     }
 
-    /** Classes lie in files here, not in an open jar, and the first load sample may come when no descriptor is free. */
-    private static void loadSamplingClasses() throws ClassNotFoundException {
-        for (String name : List.of(
-                "feature.capacity.DemandMessage",
-                "feature.capacity.Peaks",
-                "feature.capacity.LoadSampler",
-                "config.value.Workload")) {
-            var unused = Class.forName("io.millrace.proxy." + name).getNestMembers();
+    /** Classes lie in files here, not in an open jar, and a timer may first need one when no descriptor is free. */
+    private static void loadSamplingClasses() throws ClassNotFoundException, IOException {
+        for (String name : List.of("feature.capacity", "node.problems", "stats.outcome", "config.value")) {
+            String prefix = "io.millrace.proxy." + name;
+            try (Stream<Path> files = Files.list(Path.of("target", "classes", prefix.replace('.', '/')))) {
+                for (Path file : files.toList()) {
+                    Class.forName(
+                            prefix + "." + file.getFileName().toString().replace(".class", ""),
+                            false,
+                            ChildNode.class.getClassLoader());
+                }
+            }
         }
     }
 

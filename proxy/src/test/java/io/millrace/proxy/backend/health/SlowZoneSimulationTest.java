@@ -230,6 +230,20 @@ class SlowZoneSimulationTest {
         }
     }
 
+    @Test
+    void noRequestIsDivertedOnceTheSuspectsHaveRecovered() {
+        simulate(2, 2, 400, site -> {
+            site.clients(1, 4, cost("constant", 0.1));
+            site.run(20);
+            site.backends.forEach(backend -> backend.factor = 40);
+            site.run(4);
+            site.backends.forEach(backend -> backend.factor = 1);
+            site.run(3);
+            site.run(30);
+            assertThat(site.trials).isZero();
+        });
+    }
+
     @Tag("overload")
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 2", "1, 0.3"})

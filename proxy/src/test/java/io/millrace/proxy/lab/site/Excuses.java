@@ -147,6 +147,14 @@ record Excuses(History history) {
         boolean removed = history.had(backend, 0, untilMillis, Kind.DEREGISTERED);
         boolean tableLost = after.service() == Service.ACCOUNT
                 && Site.NODES.stream().allMatch(node -> history.had(node, fromMillis, untilMillis, Kind.DOWN));
-        return unavailable || removed || tableLost;
+        return unavailable || removed || tableLost || mayBeTrial(after.detail(), fromMillis, untilMillis);
+    }
+
+    /** With {@code overload}, single requests are diverted while a backend is slow, or is ejected for that. */
+    private boolean mayBeTrial(String backend, long fromMillis, long untilMillis) {
+        return history.had(backend, fromMillis, untilMillis, Kind.SLOW)
+                || (Backend.ALL.stream().anyMatch(name -> history.had(name, 0, untilMillis, Kind.SLOW))
+                        && Site.NODES.stream()
+                                .anyMatch(node -> history.listed(node, "slow: ", fromMillis, untilMillis)));
     }
 }

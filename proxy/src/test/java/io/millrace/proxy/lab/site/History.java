@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,5 +66,15 @@ final class History {
                 .sorted(Comparator.comparingLong(Period::fromMillis))
                 .map(Period::toString)
                 .collect(Collectors.joining("\n", "events, in ms since " + start + ":\n", ""));
+    }
+
+    /** Whether the node listed a matching problem in that time. */
+    boolean listed(String node, String regex, long fromMillis, long untilMillis) {
+        Predicate<String> names = Pattern.compile(regex).asPredicate();
+        return statuses.stream()
+                .anyMatch(status -> status.node().equals(node)
+                        && fromMillis <= status.atMillis()
+                        && status.atMillis() <= untilMillis
+                        && names.test(status.problems()));
     }
 }

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,7 +72,7 @@ final class Judge {
                 String subject = call.service() == Service.ACCOUNT
                         ? "account|critical: jwt keys|jwt audience"
                         : call.service().label();
-                if (!listed(call.node(), subject, first.endMillis(), call.endMillis())) {
+                if (!history.listed(call.node(), subject, first.endMillis(), call.endMillis())) {
                     add("the status lists no problem for " + call.service().label(), "from " + first + " to " + call);
                 }
                 first = call;
@@ -86,17 +84,8 @@ final class Judge {
         history.of(node, Kind.FULL_DISK)
                 .filter(full -> full.untilMillis() - full.fromMillis() >= REPORT_MILLIS)
                 .filter(full -> !history.had(node, full.fromMillis(), full.untilMillis(), Kind.DOWN))
-                .filter(full -> !listed(node, "No space left", full.fromMillis(), full.untilMillis()))
+                .filter(full -> !history.listed(node, "No space left", full.fromMillis(), full.untilMillis()))
                 .forEach(full -> add("the status lists no problem for a full disk", full));
-    }
-
-    private boolean listed(String node, String regex, long fromMillis, long untilMillis) {
-        Predicate<String> names = Pattern.compile(regex).asPredicate();
-        return history.statuses.stream()
-                .anyMatch(status -> status.node().equals(node)
-                        && fromMillis <= status.atMillis()
-                        && status.atMillis() <= untilMillis
-                        && names.test(status.problems()));
     }
 
     private void checkSession(List<Call> calls) {
