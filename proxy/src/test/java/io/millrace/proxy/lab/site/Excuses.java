@@ -147,14 +147,18 @@ record Excuses(History history) {
         boolean removed = history.had(backend, 0, untilMillis, Kind.DEREGISTERED);
         boolean tableLost = after.service() == Service.ACCOUNT
                 && Site.NODES.stream().allMatch(node -> history.had(node, fromMillis, untilMillis, Kind.DOWN));
-        return unavailable || removed || tableLost || mayBeTrial(after.detail(), fromMillis, untilMillis);
+        return unavailable || removed || tableLost || mayBeTrial(fromMillis, untilMillis);
     }
 
     /** With {@code overload}, single requests are diverted while a backend is slow, or is ejected for that. */
-    private boolean mayBeTrial(String backend, long fromMillis, long untilMillis) {
-        return history.had(backend, fromMillis, untilMillis, Kind.SLOW)
-                || (Backend.ALL.stream().anyMatch(name -> history.had(name, 0, untilMillis, Kind.SLOW))
+    private boolean mayBeTrial(long fromMillis, long untilMillis) {
+        return anySlow(fromMillis, untilMillis)
+                || (anySlow(0, untilMillis)
                         && Site.NODES.stream()
                                 .anyMatch(node -> history.listed(node, "slow: ", fromMillis, untilMillis)));
+    }
+
+    private boolean anySlow(long fromMillis, long untilMillis) {
+        return Backend.ALL.stream().anyMatch(name -> history.had(name, fromMillis, untilMillis, Kind.SLOW));
     }
 }

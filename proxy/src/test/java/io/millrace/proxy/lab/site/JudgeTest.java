@@ -83,6 +83,17 @@ class JudgeTest {
     }
 
     @Test
+    void trialsMustEndWithTheSlowdown() {
+        event(1, 10, Kind.SLOW, "a1");
+        call(8, Service.CART, Call.Result.SERVED, "b1");
+        call(9, Service.CART, Call.Result.SERVED, "b2");
+        call(20, Service.CART, Call.Result.SERVED, "a1");
+        assertThat(Judge.findings(history)).isEmpty();
+        call(21, Service.CART, Call.Result.SERVED, "b1");
+        assertFinds("moved without cause");
+    }
+
+    @Test
     void anUpgradeGrantsNoSecondBurst() {
         event(20, 21, Kind.UPGRADE, "lb-1");
         IntStream.range(0, 2 * SiteConfig.BURST)
