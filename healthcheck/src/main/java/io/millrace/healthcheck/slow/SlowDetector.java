@@ -162,6 +162,11 @@ public final class SlowDetector {
                 compare(zone, serving, wanted, nowNanos);
                 test(zone, serving, wanted, nowNanos);
             }
+            // A round can outlast the endpoints that it began with.
+            wanted.removeIf(trial -> {
+                int member = shared.memberOf(trial);
+                return member < 0 || !pool.usable(member);
+            });
             shared.trials = wanted;
         }
     }
