@@ -50,6 +50,8 @@ final class SiteNode implements Closeable {
                 "MILLRACE_RUNTIME_DIR=" + directory.resolve("run"),
                 "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START
                         + " -Xmx256m -XX:MarkSweepDeadRatio=0"
+                        // The first pooled heap buffer would take 4 MiB, which looks like a leak.
+                        + " -Dio.netty.allocator.numHeapArenas=0"
                         + " -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0");
         write(Kind.GOOD_RELOAD);
     }
