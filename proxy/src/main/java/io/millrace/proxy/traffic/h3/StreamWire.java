@@ -4,12 +4,12 @@ import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.quic.QuicConnection;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,7 @@ final class StreamWire extends ChannelDuplexHandler {
     /** An empty frame of a reserved type, which a client must ignore (RFC 9114 section 7.2.8). */
     private static final int RESERVED_FRAME = 0x2100;
 
+    private static final int EMPTY_DATA_FRAME = 0;
     private static final int FIRST_BUFFER_BYTES = 1024;
 
     private final QuicStreamChannel channel;
@@ -85,7 +86,12 @@ final class StreamWire extends ChannelDuplexHandler {
         if (pending != null || endWritten || failed || (gathered == null && !end)) {
             return;
         }
-        ByteBuf data = gathered == null ? Unpooled.EMPTY_BUFFER : gathered;
+        if (gathered == null) {
+            // quiche forgets a stream once its bytes are acknowledged, even if a FIN without bytes has not arrived.
+            // Trailers always leave with the end, so this frame never follows them.
+            room(Short.BYTES).writeShort(EMPTY_DATA_FRAME);
+        }
+        ByteBuf data = Objects.requireNonNull(gathered);
         gathered = null;
         endWritten = end;
         ChannelPromise written = channel.newPromise();

@@ -131,6 +131,41 @@ class Http3ListenerIT {
     }
 
     @Test
+    void retransmitsTheEndOfAResponseWhoseDataIsAcknowledged() throws Exception {
+        site.start().close();
+        CountDownLatch hasData = new CountDownLatch(1);
+        CountDownLatch nextRequest = new CountDownLatch(1);
+        try (UdpDetour detour = new UdpDetour(site.node.web());
+                Http3Client client = Http3Client.connect(detour.address())) {
+            site.backend.script(connection -> {
+                if (connection.requestOrNull().target().equals("/first")) {
+                    detour.released = new CompletableFuture<>();
+                    connection.send(
+                            "HTTP/1.1 200 OK\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n");
+                    Await.passed(hasData);
+                    connection.sendSeen("0\r\n\r\n");
+                    client.start("GET", "/next").end();
+                    detour.released.complete(null);
+                } else {
+                    connection.send("HTTP/1.1 204 No Content\r\n\r\n");
+                    nextRequest.countDown();
+                }
+            });
+            Http3Client.Call call = client.start("GET", "/first").end();
+            assertThat(call.head()).containsEntry(":status", "200");
+            assertThat(call.text(2)).isEqualTo("ok");
+
+            // The end is lost, and only then does the node get the acknowledgement of the data.
+            detour.deaf = true;
+            hasData.countDown();
+            Await.passed(nextRequest);
+            detour.deaf = false;
+
+            assertThat(call.reply().resetCode()).isEqualTo(-1);
+        }
+    }
+
+    @Test
     void appliesTheAccessListAlsoAfterAChangeOfAddress() throws Exception {
         site.start("access: { deny: [ 127.0.0.3 ] }").close();
         try (UdpDetour detour = new UdpDetour(site.node.web());

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Stands between one UDP client and a server, like a NAT whose outer address can change. */
@@ -20,6 +21,9 @@ final class UdpDetour implements AutoCloseable {
     /** Whether datagrams to the client are lost. */
     volatile boolean deaf;
 
+    /** Datagrams to the server wait for this. */
+    volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
     private interface Forward {
         void send(DatagramPacket packet) throws IOException;
     }
@@ -31,6 +35,7 @@ final class UdpDetour implements AutoCloseable {
             client = packet.getSocketAddress();
             first.compareAndSet(null, Arrays.copyOf(packet.getData(), packet.getLength()));
             packet.setSocketAddress(this.server);
+            released.join();
             outer.send(packet);
         });
     }

@@ -124,6 +124,10 @@ final class SiteNode implements Closeable {
     /** Returns the status, which must be one of {@code expected}. */
     int post(String path, String json, Integer... expected) throws IOException {
         WireResponse response = call("POST", path, json);
+        // A busy admin API responds with 503 after 4 s, and has then done nothing.
+        for (int retry = 0; retry < 5 && response.status() == 503; retry++) {
+            response = call("POST", path, json);
+        }
         assertThat(response.status())
                 .as("%s at %s: %s", path, name, response.text())
                 .isIn(List.of(expected));
