@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Detects an outage that health checks do not see: since an ejection, nobody was served, and all members that took
+ * Detects an outage that health checks do not see: since an ejection, no request succeeded, and all members that took
  * over have failed too. The ejected members then keep their sticky clients, and the next success undoes the failover.
  *
  * <p>Threading: the health loop.
