@@ -2,7 +2,9 @@ package io.millrace.proxy.node.problems;
 
 import io.millrace.proxy.config.ConnectionPolicy;
 import io.millrace.proxy.config.OverloadConfig;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.Role;
 import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.traffic.listener.Listener;
@@ -69,7 +71,8 @@ record Explanation(String cause, String advice) {
         return of(what + " (" + cause.word() + ")", "check " + keys);
     }
 
-    static Explanation ofPool(Cause cause, ConnectionPolicy policy, boolean layer4, boolean idleBackup) {
+    static Explanation ofPool(Cause cause, PoolConfig pool, boolean layer4, boolean idleBackup) {
+        ConnectionPolicy policy = pool.connections();
         OverloadConfig overload = policy.overload();
         String relief = "add capacity";
         if (!layer4 && overload == null) {
@@ -77,6 +80,7 @@ record Explanation(String cause, String advice) {
         } else if (!layer4 && overload != null && idleBackup && !overload.spill()) {
             relief = "set overload.spill to use the idle backup";
         }
+        boolean hasBackup = pool.zones().stream().anyMatch(zone -> zone.role() == Role.BACKUP);
         boolean hasLimits = policy.limits() != null;
         String queue = hasLimits ? relief + ", or raise limits.per-endpoint" : relief;
         String queueTimeout = hasLimits ? "limits.queue-timeout" : "timeouts.response-head";
@@ -97,7 +101,9 @@ record Explanation(String cause, String advice) {
             case "request_timeout" -> timeout("timeouts.request", relief);
             case "stalled" -> timeout("timeouts.stream-idle", relief);
             case "unavailable", "no_endpoint", "endpoint_lost" ->
-                of("no endpoint can be reached", "check the endpoints, or add a zone with role: backup");
+                of(
+                        "no endpoint can be reached",
+                        "check the endpoints" + (hasBackup ? "" : ", or add a zone with role: backup"));
             case "stale" ->
                 of(
                         "the cache serves stale responses in place of errors",

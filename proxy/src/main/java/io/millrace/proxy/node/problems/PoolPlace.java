@@ -121,7 +121,7 @@ final class PoolPlace extends Place {
     }
 
     private Explanation explain(Cause cause) {
-        return Explanation.ofPool(cause, pool.config().connections(), layer4, hasIdleBackup());
+        return Explanation.ofPool(cause, pool.config(), layer4, hasIdleBackup());
     }
 
     private boolean hasIdleBackup() {

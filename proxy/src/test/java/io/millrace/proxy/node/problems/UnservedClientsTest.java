@@ -63,7 +63,11 @@ class UnservedClientsTest {
     }
 
     private void overload(String value) throws Exception {
-        node.reload(CONFIG.formatted(value));
+        reload(CONFIG.formatted(value));
+    }
+
+    private void reload(String config) throws Exception {
+        node.reload(config);
         tallies = tallies.next(node.node().inForce().config());
         clients.configure(node.node().inForce(), tallies);
     }
@@ -154,7 +158,7 @@ class UnservedClientsTest {
         "SHED, out_of_memory, this node, node.memory-budget",
         "SHED, out_of_resources, this node, file descriptor limit",
         "FAILED, head_too_late, pool shop, timeouts.response-head",
-        "FAILED, unavailable, pool shop, role: backup",
+        "FAILED, unavailable, pool shop, check the endpoints",
         "FAILED, auth_failed, 'listener web, route rest', check auth",
         "SHED, auth_overloaded, 'listener web, route rest', add capacity to the service of auth",
         "COVERED, stale, pool shop, cache.stale-if-error"
@@ -166,6 +170,14 @@ class UnservedClientsTest {
                 .startsWith(place)
                 .contains(key);
         assertThat(run(6, 1, Cause.SERVED)).isEmpty();
+    }
+
+    @Test
+    void aBackupZoneIsAdvisedOnlyIfThePoolHasNone() throws Exception {
+        Cause unavailable = Failure.UNAVAILABLE.cause();
+        assertThat(run(6, 1, unavailable)).singleElement().asString().endsWith("; check the endpoints");
+        reload(CONFIG.formatted("off").replace("role: backup, ", ""));
+        assertThat(run(6, 1, unavailable)).singleElement().asString().endsWith("add a zone with role: backup");
     }
 
     @Test
