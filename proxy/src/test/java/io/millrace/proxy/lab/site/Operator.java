@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.store.SmallDisk;
+import io.millrace.proxy.feature.policy.auth.TestSigner;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.Pace;
 import java.io.IOException;
@@ -49,6 +50,7 @@ record Operator(Site site, History history) {
                     case GOOD_RELOAD -> {
                         node.writeNextRevision();
                         node.post("/reload", "{}", 200);
+                        probe(node, Kind.GOOD_RELOAD);
                     }
                     case INVALID_RELOAD -> {
                         node.write(event.kind());
@@ -87,6 +89,9 @@ record Operator(Site site, History history) {
             fromMillis = history.nowMillis();
             node.write(event.kind());
             node.post(guarded ? "/reload?guard=5m" : "/reload", "{}", 200);
+            if (!guarded) {
+                probe(node, event.kind());
+            }
         }
         pause(event);
         synchronized (node) {
@@ -98,9 +103,25 @@ record Operator(Site site, History history) {
                             .withFailMessage("%s has lost its previous configuration without a restart", node.name)
                             .isTrue();
                 }
+                probe(node, Kind.GOOD_RELOAD);
             } finally {
                 history.periods.add(new History.Period(event.kind(), event.targets(), fromMillis, history.nowMillis()));
             }
+        }
+    }
+
+    /** Checks that the node serves the file of this kind, and that it refuses a token signed with another key. */
+    private void probe(SiteNode node, Kind file) throws Exception {
+        String forged = TestSigner.of("ES256", "site").token(TestSigner.claims("'sub':'alice'"));
+        try (Connection connection = Connection.open(site.ca(), node.address, "http/1.1")) {
+            assertThat(connection.exchange("/revision", "").body())
+                    .as("the file that %s serves", node.name)
+                    .isEqualTo(node.revision() + " " + file);
+            assertThat(connection
+                            .exchange("/account", "", "authorization", "Bearer " + forged)
+                            .status())
+                    .as("a forged token at %s", node.name)
+                    .isIn(401, 503);
         }
     }
 

@@ -68,7 +68,7 @@ final class SiteConfig {
         String good = FILE.replace("$NAME", node.name)
                 .replace("$ADDRESS", node.address)
                 .replace("$DISK", node.disk.path().toString())
-                .replace("$REVISION", "r" + revision);
+                .replace("$REVISION", revision + " " + reload);
         return switch (reload) {
             case GOOD_RELOAD -> good;
             case INVALID_RELOAD -> good.replace("pool: cart", "pool: card");

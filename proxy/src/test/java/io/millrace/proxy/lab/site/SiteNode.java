@@ -60,6 +60,10 @@ final class SiteNode implements Closeable {
         Files.writeString(file, SiteConfig.text(this, revision, reload));
     }
 
+    int revision() {
+        return revision;
+    }
+
     void writeNextRevision() throws IOException {
         revision++;
         write(Kind.GOOD_RELOAD);
