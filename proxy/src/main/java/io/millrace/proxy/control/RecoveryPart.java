@@ -32,4 +32,9 @@ public interface RecoveryPart {
     default Map<Long, NodeCondition.PolicyHold> holds() {
         return Map.of();
     }
+
+    /** Whether it has what it needs from the peers. A node that was cut off waits for that before it is ready. */
+    default boolean caughtUp() {
+        return true;
+    }
 }

@@ -35,6 +35,7 @@ class DeclarationsTest {
                 9 = ClusterPeers.TOPIC
                 10 = DemandExchange.TOPIC
                 11 = DemandSampling.LEARNED_TOPIC
+                12 = FlowPeers.TOPIC
                 """);
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   summary  1  horizon 8  sparse(64 sums)  sparse(8 sequences)  [sparse(8 further sequences)]
  *   records  2  count 2  {kind  subject  version 8  has-value 1  [value]  node  by  from  reason  at 8  until 8}*
  *   report   3  topic 1  sequence 8  length 4  content
+ *   direct   4  topic 1  length 4  content
  *   sparse   one bit for each number that is not 0, then those numbers, 8 bytes each
  * </pre>
  */
@@ -40,6 +41,7 @@ final class SharedCodec {
     private static final int SUMMARY = 1;
     private static final int RECORDS = 2;
     private static final int REPORT = 3;
+    private static final int DIRECT = 4;
 
     private SharedCodec() {}
 
@@ -53,6 +55,10 @@ final class SharedCodec {
                 writeRecords(out, records.records());
             } else if (message instanceof Report report) {
                 writeReport(out, report);
+            } else if (message instanceof SharedMessage.Direct direct) {
+                out.writeByte(DIRECT);
+                out.writeByte(direct.topic());
+                writeContent(out, direct.content());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -68,6 +74,10 @@ final class SharedCodec {
                 case SUMMARY -> readSummary(in);
                 case RECORDS -> readRecords(in);
                 case REPORT -> readReport(in);
+                case DIRECT ->
+                    new SharedMessage.Direct(
+                            atMost(NodeReports.TOPICS - 1, in.readUnsignedByte()),
+                            readContent(in, NodeMessages.MAX_BYTES));
                 default -> null;
             };
         } catch (IOException | IllegalArgumentException malformed) {
@@ -130,19 +140,30 @@ final class SharedCodec {
         out.writeByte(REPORT);
         out.writeByte(report.topic());
         out.writeLong(report.sequence());
-        byte[] content = new byte[report.content().remaining()];
-        report.content().get(0, content);
-        out.writeInt(content.length);
-        out.write(content);
+        writeContent(out, report.content());
+    }
+
+    private static void writeContent(DataOutputStream out, ByteBuffer content) throws IOException {
+        out.writeInt(content.remaining());
+        out.write(bytes(content));
+    }
+
+    static byte[] bytes(ByteBuffer content) {
+        byte[] bytes = new byte[content.remaining()];
+        content.get(0, bytes);
+        return bytes;
     }
 
     private static Report readReport(DataInputStream in) throws IOException {
         int topic = atMost(NodeReports.TOPICS - 1, in.readUnsignedByte());
-        long sequence = in.readLong();
+        return new Report(topic, in.readLong(), readContent(in, NodeReports.MAX_BYTES));
+    }
+
+    private static ByteBuffer readContent(DataInputStream in, int maxBytes) throws IOException {
         int length = in.readInt();
-        byte[] content = new byte[atMost(Math.min(NodeReports.MAX_BYTES, in.available()), length)];
+        byte[] content = new byte[atMost(Math.min(maxBytes, in.available()), length)];
         in.readFully(content);
-        return new Report(topic, sequence, ByteBuffer.wrap(content));
+        return ByteBuffer.wrap(content);
     }
 
     private static void writeSparse(DataOutputStream out, List<Long> numbers) throws IOException {

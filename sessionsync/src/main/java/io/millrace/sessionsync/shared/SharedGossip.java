@@ -90,6 +90,8 @@ public final class SharedGossip {
             state.records().merge(records.records());
         } else if (message instanceof Report report) {
             state.reports().onReport(from, report, nowNanos);
+        } else if (message instanceof SharedMessage.Direct direct) {
+            state.messages().deliver(from.name(), direct);
         } else if (message instanceof Summary summary) {
             state.reports().onSummary(from, nowNanos);
             link(from, nowNanos).summary = summary;
@@ -126,6 +128,11 @@ public final class SharedGossip {
                 sendReports(peer, link, reports, summary, nowNanos, sender);
             }
             sendSummary(peer, link, nowNanos, sender);
+        }
+        for (NodeMessages.Addressed each : state.messages().takeUnsent()) {
+            peers.stream()
+                    .filter(peer -> peer.name().equals(each.node()))
+                    .forEach(peer -> sender.send(peer, SharedCodec.encode(each.message())));
         }
         if (joined && !state.synced() && hasRecordsOfAll(nowNanos)) {
             state.markSynced();

@@ -21,4 +21,7 @@ sealed interface SharedMessage {
 
     /** The sender's report on a topic. {@code sequence} grows with each one. */
     record Report(int topic, long sequence, ByteBuffer content) implements SharedMessage {}
+
+    /** A message of {@link NodeMessages}. */
+    record Direct(int topic, ByteBuffer content) implements SharedMessage {}
 }

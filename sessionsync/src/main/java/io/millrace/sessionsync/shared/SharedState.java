@@ -53,6 +53,7 @@ public final class SharedState {
     private final Listener listener;
     private final SharedMap records;
     private final NodeReports reports;
+    private final NodeMessages messages = new NodeMessages();
     private final BlockingQueue<SharedRecord> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
     private long[] appliedSums = new long[SharedMap.BUCKETS];
     private boolean successorComing;
@@ -72,6 +73,10 @@ public final class SharedState {
 
     public SharedMap records() {
         return records;
+    }
+
+    public NodeMessages messages() {
+        return messages;
     }
 
     public NodeReports reports() {

@@ -53,6 +53,8 @@ public final class Pool {
     private final PoolSampler sampler;
     private final DownEndpoints downEndpoints = new DownEndpoints();
     private volatile Lanes lanes;
+    private volatile Routing decision;
+    private volatile Runnable onDecision = () -> {};
     private volatile int retryEpoch;
     private volatile boolean unreachable;
     /** When it last stopped being unreachable; null if it never was. */
@@ -109,7 +111,7 @@ public final class Pool {
         this.sampler = config.connections().overload() == null
                 ? null
                 : new PoolSampler(inOrder.stream().map(Endpoint::sampler).toList(), this::pressure);
-        route(PoolHealth.initial(plan));
+        routeThisVersion(PoolHealth.initial(plan));
     }
 
     private PoolSampler.Pressure pressure(int place, long nowNanos) {
@@ -133,10 +135,22 @@ public final class Pool {
     /** Directs all picks that follow. Threading: any thread, one at a time. */
     public void route(Routing routing) {
         routeThisVersion(routing);
+        decision = routing;
+        onDecision.run();
         if (replaced != ReplacedPools.NONE && !lanes.awaitsChecks()) {
             replaced.route(routing, inOrder);
             replaced = counters.connectsWaiting().get() > 0 ? replaced : ReplacedPools.NONE;
         }
+    }
+
+    /** The latest health decision; null before the first one. */
+    public Routing decisionOrNull() {
+        return decision;
+    }
+
+    /** Sets the one listener for new decisions. It runs on the health loop and must not block. */
+    public void onDecision(Runnable listener) {
+        onDecision = listener;
     }
 
     void routeThisVersion(Routing routing) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class ListenerSpec {
     private static final int MAX_BINDS = 64;
 
-    static final Key<String> NAME =
+    public static final Key<String> NAME =
             Key.required("name", Scalars.name("a listener"), "Unique name, used in logs and metrics");
     public static final Key<List<Located<InetSocketAddress>>> BIND = Key.required(
             "bind",

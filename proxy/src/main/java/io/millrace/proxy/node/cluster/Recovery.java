@@ -236,7 +236,9 @@ public final class Recovery {
             phaseNanos = nowNanos;
             enter(Phase.CHECKING);
         } else if (phase == Phase.CHECKING
-                && (now.pools().stream().noneMatch(Pool::awaitsChecks) || nowNanos - phaseNanos >= readyWithinNanos)) {
+                && ((now.pools().stream().noneMatch(Pool::awaitsChecks)
+                                && parts.stream().allMatch(RecoveryPart::caughtUp))
+                        || nowNanos - phaseNanos >= readyWithinNanos)) {
             enter(Phase.CONNECTED);
         }
         Set<String> contradicted =

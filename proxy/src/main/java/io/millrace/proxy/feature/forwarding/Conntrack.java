@@ -1,0 +1,233 @@
+package io.millrace.proxy.feature.forwarding;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/** The conntrack entries of one {@code nat} service. It reads only entries with our mark, and changes only what it has read. */
+@NullMarked
+final class Conntrack {
+    private static final int NEW = 0x100;
+    private static final int GET = 0x101;
+    private static final int DELETE = 0x102;
+
+    // Attribute types from linux/netfilter/nfnetlink_conntrack.h.
+    private static final int ORIGINAL = 1;
+    private static final int REPLY = 2;
+    private static final int STATUS = 3;
+    private static final int PROTOCOL_INFO = 4;
+    private static final int SOURCE_NAT = 6;
+    private static final int TIMEOUT = 7;
+    private static final int MARK = 8;
+    private static final int DESTINATION_NAT = 13;
+    private static final int MARK_MASK = 21;
+    private static final int ADDRESSES = 1;
+    private static final int TRANSPORT = 2;
+    private static final int PROTOCOL = 1;
+    private static final int SOURCE_PORT = 2;
+    private static final int DESTINATION_PORT = 3;
+    private static final int NAT_PORTS = 3;
+    private static final int MIN_PORT = 1;
+    private static final int MAX_PORT = 2;
+    private static final int TCP = 1;
+    private static final int TCP_STATE = 1;
+    private static final int TCP_FLAGS_ORIGINAL = 4;
+    private static final int TCP_FLAGS_REPLY = 5;
+
+    private static final int TCP_ESTABLISHED = 3;
+    private static final int REPLIED_ASSURED_CONFIRMED = 2 | 4 | 8;
+
+    /** IP_CT_TCP_FLAG_BE_LIBERAL, as a byte of flags and a byte of mask. */
+    private static final int LIBERAL = 0x0808;
+
+    /** {@code strict} is whether conntrack checks the TCP window. */
+    record Entry(Flow flow, long millis, int mark, boolean strict) {}
+
+    private final Netlink netlink;
+    private final Service service;
+    private final byte[] vip;
+    private final int protocol;
+
+    /** The attribute type of a source address. That of a destination is the next. */
+    private final int source;
+
+    Conntrack(Netlink netlink, Service service) {
+        this.netlink = netlink;
+        this.service = service;
+        this.vip = service.address().getAddress().getAddress();
+        this.protocol = service.tcp() ? 6 : 17;
+        this.source = service.ipv4() ? 1 : 3;
+    }
+
+    List<Entry> list(Predicate<Entry> wanted, int limit) throws IOException {
+        List<Entry> found = new ArrayList<>();
+        netlink.call(
+                out -> out.message(GET, NetlinkRequest.DUMP, service)
+                        .number(MARK, 4, Marks.SIGNATURE)
+                        .number(MARK_MASK, 4, Marks.SIGNATURE_MASK),
+                reply -> {
+                    read(reply).filter(wanted).ifPresent(found::add);
+                    return found.size() < limit;
+                });
+        return found;
+    }
+
+    List<Entry> find(List<FlowKey> keys) throws IOException {
+        return get(keys, this::original);
+    }
+
+    /** The entries that use the same source ports towards the same endpoints. */
+    List<Entry> findByReply(List<Flow> flows) throws IOException {
+        return get(
+                flows,
+                (out, flow) -> tuple(
+                        out,
+                        REPLY,
+                        flow.endpoint().getAddress().getAddress(),
+                        flow.endpoint().getPort(),
+                        vip,
+                        flow.sourcePort()));
+    }
+
+    private <T> List<Entry> get(List<T> items, BiConsumer<NetlinkRequest, T> tuple) throws IOException {
+        List<Entry> found = new ArrayList<>();
+        netlink.each(
+                items,
+                (out, item) -> tuple.accept(out.message(GET, 0, service), item),
+                Netlink.ENOENT,
+                reply -> read(reply).ifPresent(found::add));
+        return found;
+    }
+
+    /** Returns those that conflict with an existing entry. */
+    List<Entry> create(List<Entry> entries) throws IOException {
+        return netlink.each(
+                entries,
+                (out, entry) -> {
+                    Flow flow = entry.flow();
+                    original(out.message(NEW, NetlinkRequest.CREATE | NetlinkRequest.EXCLUSIVE, service), flow.key());
+                    // The kernel applies the translations to the plain inverse.
+                    tuple(
+                            out,
+                            REPLY,
+                            vip,
+                            service.address().getPort(),
+                            flow.key().address(service.ipv4()),
+                            flow.key().port());
+                    translate(
+                            out,
+                            DESTINATION_NAT,
+                            flow.endpoint().getAddress().getAddress(),
+                            flow.endpoint().getPort());
+                    translate(out, SOURCE_NAT, vip, flow.sourcePort());
+                    timeout(out, entry.millis());
+                    out.number(STATUS, 4, REPLIED_ASSURED_CONFIRMED).number(MARK, 4, entry.mark());
+                    if (service.tcp()) {
+                        liberal(out.nest(PROTOCOL_INFO).nest(TCP).number(TCP_STATE, 1, TCP_ESTABLISHED));
+                    }
+                },
+                Netlink.EEXIST,
+                reply -> {});
+    }
+
+    /** Turns off the check of the TCP window. */
+    void relax(List<FlowKey> keys) throws IOException {
+        change(
+                keys,
+                (out, key) -> liberal(original(out.message(NEW, 0, service), key)
+                        .nest(PROTOCOL_INFO)
+                        .nest(TCP)));
+    }
+
+    void setTimeouts(List<FlowStore.Stored> flows) throws IOException {
+        change(
+                flows,
+                (out, stored) -> timeout(
+                        original(out.message(NEW, 0, service), stored.flow().key()), stored.millis()));
+    }
+
+    void delete(List<FlowKey> keys) throws IOException {
+        change(keys, (out, key) -> original(out.message(DELETE, 0, service), key));
+    }
+
+    /** Deletes all entries, and returns their number. The rules must be gone, so that no more arrive. */
+    int clear() throws IOException {
+        int deleted = 0;
+        List<Entry> some;
+        do {
+            some = list(entry -> true, 50_000);
+            delete(some.stream().map(entry -> entry.flow().key()).toList());
+            deleted += some.size();
+        } while (!some.isEmpty() && deleted < 16 * Ruleset.MAX_ELEMENTS);
+        return deleted;
+    }
+
+    private <T> void change(List<T> items, BiConsumer<NetlinkRequest, T> writer) throws IOException {
+        netlink.each(items, writer, Netlink.ENOENT, reply -> {});
+    }
+
+    private NetlinkRequest original(NetlinkRequest out, FlowKey key) {
+        tuple(
+                out,
+                ORIGINAL,
+                key.address(service.ipv4()),
+                key.port(),
+                vip,
+                service.address().getPort());
+        return out;
+    }
+
+    private void tuple(NetlinkRequest out, int type, byte[] from, int fromPort, byte[] to, int toPort) {
+        out.nest(type).nest(ADDRESSES).bytes(source, from).bytes(source + 1, to).end();
+        out.nest(TRANSPORT).number(PROTOCOL, 1, protocol);
+        out.number(SOURCE_PORT, 2, fromPort)
+                .number(DESTINATION_PORT, 2, toPort)
+                .end()
+                .end();
+    }
+
+    private void translate(NetlinkRequest out, int type, byte[] address, int port) {
+        int minAddress = service.ipv4() ? 1 : 4;
+        out.nest(type).bytes(minAddress, address).nest(NAT_PORTS);
+        out.number(MIN_PORT, 2, port).number(MAX_PORT, 2, port).end().end();
+    }
+
+    private static void liberal(NetlinkRequest tcp) {
+        tcp.number(TCP_FLAGS_ORIGINAL, 2, LIBERAL)
+                .number(TCP_FLAGS_REPLY, 2, LIBERAL)
+                .end()
+                .end();
+    }
+
+    private static void timeout(NetlinkRequest out, long millis) {
+        out.number(TIMEOUT, 4, (millis + 999) / 1000);
+    }
+
+    private Optional<Entry> read(Attributes entry) {
+        int mark = (int) entry.get(MARK).number();
+        Attributes addresses = entry.get(ORIGINAL).get(ADDRESSES);
+        Attributes ports = entry.get(ORIGINAL).get(TRANSPORT);
+        if ((mark & Marks.SIGNATURE_MASK) != Marks.SIGNATURE
+                || ports.get(PROTOCOL).number() != protocol
+                || ports.get(DESTINATION_PORT).number() != service.address().getPort()
+                || !Arrays.equals(addresses.get(source + 1).bytes(), vip)) {
+            return Optional.empty();
+        }
+        Attributes replyPorts = entry.get(REPLY).get(TRANSPORT);
+        byte[] endpoint = entry.get(REPLY).get(ADDRESSES).get(source).bytes();
+        Flow flow = new Flow(
+                FlowKey.of(addresses.get(source).bytes(), (int)
+                        ports.get(SOURCE_PORT).number()),
+                Flow.endpoint(endpoint, (int) replyPorts.get(SOURCE_PORT).number()),
+                (int) replyPorts.get(DESTINATION_PORT).number(),
+                (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED);
+        long flags = entry.get(PROTOCOL_INFO).get(TCP).get(TCP_FLAGS_ORIGINAL).number();
+        return Optional.of(
+                new Entry(flow, entry.get(TIMEOUT).number() * 1000, mark, service.tcp() && (flags & LIBERAL) == 0));
+    }
+}

@@ -1,0 +1,324 @@
+package io.millrace.proxy.feature.forwarding;
+
+import io.millrace.proxy.backend.balance.HashKey;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
+import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.net.loop.WallClock;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The running parts of one service. A step that fails is reported and tried again; it does not stop the other steps.
+ *
+ * <p>Threading: the flow thread, except for {@link #steer}.
+ */
+@NullMarked
+final class ForwardedService {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardedService.class);
+
+    private static final long FAILURE_SHOWN_MILLIS = 5_000;
+
+    /** What the services of a node share. Health decisions have their own socket, so they never wait for a dump of flows. */
+    record Host(Netlink flows, Netlink decisions, FlowLog.Budget budget, int carrier, long owner, boolean inCluster) {}
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private record Failure(String text, long atMillis) {}
+
+    private final Service service;
+    private final Host host;
+    private final long id;
+    private final Supplier<@Nullable Pool> pool;
+    private final Installation installation;
+    private final Targets targets;
+    private final Steering steering;
+    private final FlowTracker flows;
+    private final FlowTracker sessions;
+
+    /** DOWN endpoints whose flows this node has closed. */
+    private final Set<InetSocketAddress> closedOnDown = new HashSet<>();
+
+    private Binding binding;
+    private Policy policy;
+    private FlowTracker.Census census = FlowTracker.Census.NONE;
+    private long epoch = Seeds.next();
+    private boolean attached;
+    private boolean loaded;
+    private boolean behind;
+    private int emptySweeps;
+    private long restores;
+    private volatile @Nullable Failure failure;
+
+    /** {@code pool} returns the active version of the pool, or null once the service is retired. */
+    ForwardedService(Binding binding, Supplier<@Nullable Pool> pool, Host host) {
+        this.service = binding.service();
+        this.binding = binding;
+        this.policy = binding.policy();
+        this.pool = pool;
+        this.host = host;
+        this.id = HashKey.of(service.table());
+        NftTable table = new NftTable(host.flows(), service);
+        NftTable decisions = new NftTable(host.decisions(), service);
+        installation = new Installation(service, table, host.owner());
+        targets = new Targets(decisions, service);
+        steering = new Steering(decisions, service, targets);
+        boolean direct = service.mode() == Mode.DIRECT;
+        FlowStore store = direct
+                ? new MapStore(
+                        table,
+                        KeyLayout.ofFlows(service),
+                        targets,
+                        service.tcp() ? List.of("flows", "closing") : List.of("flows"))
+                : new NatStore(new Conntrack(host.flows(), service), targets);
+        flows = new FlowTracker(
+                host.budget(),
+                store,
+                ActivitySets.ofFlows(table, service),
+                host.carrier(),
+                () -> new FlowTracker.Limits(policy.flowMillis(), Ruleset.MAX_ELEMENTS, direct, host.inCluster()),
+                keys -> installation.keepLocal(keys, policy));
+        sessions = new FlowTracker(
+                host.budget(),
+                new MapStore(table, KeyLayout.ofSessions(service), targets, List.of("sessions")),
+                ActivitySets.ofSessions(table, service),
+                host.carrier(),
+                () -> new FlowTracker.Limits(
+                        policy.sessionMillis(),
+                        policy.sessions() == null
+                                ? Ruleset.MAX_ELEMENTS
+                                : policy.sessions().size(),
+                        false,
+                        false),
+                keys -> {});
+    }
+
+    /** Takes new settings, or retires the service for null. */
+    void configure(@Nullable Binding next) {
+        binding = next == null ? binding : next;
+        policy = next == null ? policy.retire() : next.policy();
+    }
+
+    /** Applies the latest health decision. Threading: both forwarding threads. */
+    void steer() {
+        attempt("cannot update the endpoints", () -> steering.follow(pool));
+    }
+
+    /** Brings the table in line with the settings. It does nothing if it is. */
+    void install() {
+        attempt("cannot install the rules", () -> {
+            if (installation.detectDamage()) {
+                LOG.warn(
+                        "forwarding {}: another program removed or changed table {}; restoring it",
+                        service,
+                        service.table());
+                steering.detach();
+                attached = false;
+                restores++;
+            }
+            if (!attached) {
+                installation.createSets(policy);
+                steering.attach();
+                attached = true;
+                attempt("cannot restore the flows", () -> {
+                    flows.restore(Forwarder.now());
+                    sessions.restore(Forwarder.now());
+                });
+            }
+            steer();
+            if (steering.decided() || policy.retired()) {
+                installation.installRules(policy);
+            }
+        });
+    }
+
+    /** Whether only a first health decision is missing for {@link #install} to finish. */
+    boolean awaitsDecision() {
+        return !installation.hasRules() && currentFailure() == null;
+    }
+
+    boolean ready() {
+        return loaded && installation.hasRules();
+    }
+
+    /** Reads the kernel's reports, and applies {@code close-on-down}. Returns whether more reports may be waiting. */
+    boolean observe(Collection<ForwardedService> all) {
+        behind = false;
+        whenAttached("cannot read the flows", () -> {
+            if (!loaded) {
+                flows.load(Forwarder.now());
+                sessions.load(Forwarder.now());
+                loaded = true;
+            }
+            // Taken first, so that the reports cover all flows from before the decision.
+            Set<InetSocketAddress> down = steering.takeToClose();
+            try {
+                behind = flows.observe(Forwarder.now(), WallClock.source().millis(), record -> {});
+            } finally {
+                closeOnDown(down);
+            }
+            if (policy.sessions() != null) {
+                List<FlowRecord> used = new ArrayList<>();
+                behind |= sessions.observe(Forwarder.now(), WallClock.source().millis(), used::add);
+                all.stream()
+                        .filter(other -> !used.isEmpty() && sharesSessions(other))
+                        .forEach(other -> other.merge(
+                                other.sessions,
+                                used.stream()
+                                        .filter(record -> other.service.reaches(
+                                                record.flow().endpoint()))
+                                        .toList(),
+                                FlowLog.LOCAL));
+            }
+        });
+        return behind;
+    }
+
+    private boolean sharesSessions(ForwardedService other) {
+        return other.id != id
+                && other.loaded
+                && other.policy.sessions() != null
+                && other.binding.pool().name().equals(binding.pool().name());
+    }
+
+    private void closeOnDown(Set<InetSocketAddress> down) throws IOException {
+        int closed = down.isEmpty()
+                ? 0
+                : flows.end(record -> down.contains(record.flow().endpoint()));
+        if (closed > 0) {
+            LOG.info("forwarding {}: close-on-down ends {} flows", service, closed);
+            closedOnDown.addAll(down);
+        }
+        if (closedOnDown.retainAll(steering.placement().down())) {
+            // The fault may have been this node's own. Peers that saw no failure still have the flows.
+            epoch = Seeds.next();
+        }
+    }
+
+    /** Applies timeouts and repairs the kernel's entries. Called once a second. */
+    void sweep() {
+        whenAttached("cannot update the flows", () -> {
+            if (!loaded) {
+                return;
+            }
+            Placement placement = steering.placement();
+            if (!service.tcp() && !placement.shares().isEmpty()) {
+                flows.end(record -> record.carrier() == host.carrier()
+                        && !placement.keepers().contains(record.flow().endpoint()));
+            }
+            census = flows.sweep(Forwarder.now());
+            emptySweeps = policy.retired() && census.used().isEmpty() ? emptySweeps + 1 : 0;
+            Set<InetSocketAddress> used =
+                    new HashSet<>(sessions.sweep(Forwarder.now()).used());
+            Stream.of(census.used(), placement.keepers(), placement.unusable()).forEach(used::addAll);
+            if (!placement.equals(Placement.NONE)) {
+                targets.sweep(used);
+            }
+            sessions.repair(Forwarder.now());
+            flows.repair(Forwarder.now());
+        });
+    }
+
+    /** Passes on what the kernel has counted since the last call. */
+    void count(Consumer<Counts> reader) {
+        whenAttached("cannot read the counters", () -> reader.accept(targets.count()));
+    }
+
+    /** Adds its logs, by the numbers that all nodes give them. */
+    void share(Map<Long, FlowExchange.Shared> logs) {
+        if (loaded && attached) {
+            logs.put(id, shared(flows));
+            if (policy.sessions() != null) {
+                logs.put(id + 1, shared(sessions));
+            }
+        }
+    }
+
+    private FlowExchange.Shared shared(FlowTracker tracker) {
+        return new FlowExchange.Shared(
+                service, tracker.log, epoch, (records, source) -> merge(tracker, records, source));
+    }
+
+    private void merge(FlowTracker tracker, List<FlowRecord> records, long source) {
+        attempt("cannot copy flows", () -> tracker.merge(records, source, Forwarder.now()));
+    }
+
+    /** Whether it is retired and its flows have ended. The wait covers handshakes, and lets peers read the last records. */
+    boolean finished() {
+        return policy.retired() && (emptySweeps >= 2 || !service.tcp());
+    }
+
+    /** Removes its table and flows. Returns false if that failed. */
+    boolean remove() {
+        steering.detach();
+        attached = false;
+        flows.log.clear();
+        sessions.log.clear();
+        return attempt("cannot remove the rules", () -> Installation.remove(service, host.flows()));
+    }
+
+    ServiceState state(FlowExchange exchange) {
+        return new ServiceState(
+                binding,
+                installation.hasRules(),
+                policy.retired(),
+                census,
+                sessions.log.size(),
+                flows.omitted() + sessions.omitted(),
+                restores,
+                exchange.peersOf(id),
+                currentFailure());
+    }
+
+    private void whenAttached(String what, Step step) {
+        if (attached) {
+            attempt(what, () -> {
+                try {
+                    step.run();
+                } catch (Netlink.KernelException e) {
+                    long before = restores;
+                    if (e.errno == Netlink.ENOENT) {
+                        install();
+                    }
+                    if (restores == before) {
+                        throw e;
+                    }
+                }
+            });
+        }
+    }
+
+    private boolean attempt(String what, Step step) {
+        try {
+            step.run();
+            return true;
+        } catch (IOException | RuntimeException e) {
+            String text = what + ": " + (e instanceof IOException ? e.getMessage() : e);
+            if (currentFailure() == null) {
+                LOG.warn("forwarding {}: {}", service, text, e instanceof IOException ? null : e);
+            }
+            failure = new Failure(text, Forwarder.now());
+            return false;
+        }
+    }
+
+    private @Nullable String currentFailure() {
+        Failure last = failure;
+        return last == null || Forwarder.now() - last.atMillis() > FAILURE_SHOWN_MILLIS ? null : last.text();
+    }
+}

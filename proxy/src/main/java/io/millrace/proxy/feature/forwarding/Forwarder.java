@@ -1,0 +1,265 @@
+package io.millrace.proxy.feature.forwarding;
+
+import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.backend.balance.HashKey;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.decision.Decisions;
+import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.sessionsync.shared.SharedState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the services of a node. The steering thread only applies health decisions, so these never wait for {@code nft} or
+ * for flows. The flow thread does everything else. Both end when there is no service.
+ */
+@NullMarked
+final class Forwarder {
+    private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
+
+    private static final long POLL_MILLIS = 200;
+    private static final long SWEEP_MILLIS = 1_000;
+    private static final long WAIT_SECONDS = 30;
+
+    /** A peer's report follows its first contact within this time. */
+    private static final long REPORTS_ARRIVE_MILLIS = 500;
+
+    private static final int BYTES_PER_RECORD = 220;
+
+    /** A service of the active configuration, with the active version of its pool. */
+    record Wanted(Binding binding, Pool pool) {}
+
+    private final ScheduledExecutorService flowThread = OnDemandThread.named("millrace-flows");
+    private final ScheduledExecutorService steeringThread = OnDemandThread.named("millrace-steering");
+    private final AtomicBoolean turnQueued = new AtomicBoolean();
+    private final AtomicBoolean steeringQueued = new AtomicBoolean();
+    private final BlockingQueue<Map.Entry<String, byte[]>> inbox = new ArrayBlockingQueue<>(256);
+    private final Map<Service, ForwardedService> services = new ConcurrentHashMap<>();
+    private final ForwardedService.Host host;
+    private final SharedState cluster;
+    private final FlowExchange exchange;
+
+    private volatile Map<Service, Wanted> wanted = Map.of();
+    private volatile List<ServiceState> states = List.of();
+    private volatile boolean paused;
+    private volatile boolean closed;
+    private volatile boolean installed;
+    private volatile boolean caughtUp;
+
+    private @Nullable Future<?> timer;
+    private long pollAtMillis = now();
+    private long sweepAtMillis = now();
+    private long reportsDueMillis = now();
+    private volatile boolean hadPeers;
+
+    Forwarder(NodeContext node, long owner) {
+        Decisions decisions = node.decisions().store();
+        // The records may take a quarter of the heap.
+        int limit = (int) Math.min(Ruleset.MAX_ELEMENTS, Runtime.getRuntime().maxMemory() / 4 / BYTES_PER_RECORD);
+        host = new ForwardedService.Host(
+                new Netlink(),
+                new Netlink(),
+                new FlowLog.Budget(limit),
+                (int) HashKey.of(decisions.node()),
+                owner,
+                decisions.inCluster());
+        cluster = decisions.shared();
+        exchange = new FlowExchange(new FlowPeers(cluster));
+        decisions.onReports(FlowPeers.TOPIC, this::wake);
+        cluster.messages().listen(FlowPeers.TOPIC.number(), (peer, message) -> {
+            inbox.offer(Map.entry(peer, message));
+            wake();
+        });
+    }
+
+    /** The steady clock in milliseconds. */
+    static long now() {
+        return Math.floorDiv(NanoClock.now(), 1_000_000);
+    }
+
+    /** Follows the health decisions of these pools at once. Other changes take effect with {@link #apply}. */
+    void follow(Map<Service, Wanted> next) {
+        wanted = next;
+        next.values().forEach(each -> each.pool().onDecision(this::steer));
+        steer();
+    }
+
+    /** Installs the rules, and waits for that. */
+    void apply() {
+        await(flowThread, () -> {
+            reconcile();
+            wake();
+        });
+    }
+
+    /** While paused, the kernel's reports are left for a successor process. Peers can still read the logs. */
+    void pause(boolean now) {
+        paused = now;
+    }
+
+    List<ServiceState> states() {
+        return states;
+    }
+
+    /** Whether every service forwards. */
+    boolean installed() {
+        return installed;
+    }
+
+    /** Whether this node has the flows of the peers that it can reach. */
+    boolean caughtUp() {
+        return caughtUp && hadPeers == cluster.caughtUp();
+    }
+
+    /** Leaves the tables of the active configuration in the kernel. */
+    void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        await(steeringThread, () -> {});
+        await(flowThread, () -> {
+            services.entrySet()
+                    .removeIf(each -> !wanted.containsKey(each.getKey())
+                            && each.getValue().remove());
+            closeSockets();
+        });
+        steeringThread.shutdown();
+        flowThread.shutdown();
+    }
+
+    private void steer() {
+        once(steeringThread, steeringQueued, () -> services.values().forEach(ForwardedService::steer));
+    }
+
+    private void wake() {
+        once(flowThread, turnQueued, this::turn);
+    }
+
+    private void once(ScheduledExecutorService thread, AtomicBoolean queued, Runnable task) {
+        if (queued.compareAndSet(false, true)) {
+            thread.execute(() -> {
+                queued.set(false);
+                try {
+                    if (!closed) {
+                        task.run();
+                    }
+                } catch (RuntimeException e) {
+                    LOG.error("forwarding: a step failed and will be repeated", e);
+                }
+            });
+        }
+    }
+
+    private void turn() {
+        long nowMillis = now();
+        if (!paused && nowMillis >= pollAtMillis) {
+            // A little early, so that the timer's jitter skips no poll.
+            pollAtMillis = nowMillis + POLL_MILLIS * 3 / 4;
+            poll();
+            if (nowMillis >= sweepAtMillis) {
+                sweepAtMillis = nowMillis + SWEEP_MILLIS - POLL_MILLIS / 2;
+                services.values().forEach(ForwardedService::sweep);
+                reconcile();
+            }
+        }
+        boolean ready = services.values().stream().allMatch(ForwardedService::ready);
+        if (host.inCluster()) {
+            exchange(ready);
+        }
+        installed = ready && services.keySet().containsAll(wanted.keySet());
+        states = services.values().stream()
+                .map(service -> service.state(exchange))
+                .toList();
+    }
+
+    private void poll() {
+        for (ForwardedService service : services.values()) {
+            if (service.awaitsDecision()) {
+                service.install();
+            }
+            if (service.observe(services.values())) {
+                pollAtMillis = now();
+                wake();
+            }
+        }
+    }
+
+    private void exchange(boolean ready) {
+        Map<Long, FlowExchange.Shared> logs = new TreeMap<>();
+        services.values().forEach(service -> service.share(logs));
+        List<Map.Entry<String, byte[]>> received = new ArrayList<>();
+        inbox.drainTo(received);
+        received.forEach(message -> exchange.receive(message.getKey(), message.getValue(), logs, now()));
+        exchange.turn(logs, now());
+        boolean hasPeers = cluster.caughtUp();
+        if (hasPeers && !hadPeers) {
+            reportsDueMillis = now() + REPORTS_ARRIVE_MILLIS;
+        }
+        caughtUp = ready && now() >= reportsDueMillis && exchange.caughtUp();
+        hadPeers = hasPeers;
+    }
+
+    private void reconcile() {
+        Map<Service, Wanted> next = wanted;
+        services.forEach((service, running) ->
+                running.configure(next.containsKey(service) ? next.get(service).binding() : null));
+        // Two modes cannot share an address and port, so a change between them does not wait for the flows.
+        services.entrySet()
+                .removeIf(each -> !next.containsKey(each.getKey())
+                        && (each.getValue().finished() || next.keySet().stream().anyMatch(each.getKey()::sameSocket))
+                        && each.getValue().remove());
+        next.forEach((service, each) -> services.computeIfAbsent(
+                service, unused -> new ForwardedService(each.binding(), () -> pool(service), host)));
+        services.values().forEach(ForwardedService::install);
+        if (timer == null && !services.isEmpty()) {
+            timer = flowThread.scheduleWithFixedDelay(this::wake, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } else if (timer != null && services.isEmpty()) {
+            timer.cancel(false);
+            timer = null;
+            closeSockets();
+        }
+    }
+
+    private @Nullable Pool pool(Service service) {
+        Wanted each = wanted.get(service);
+        return each == null ? null : each.pool();
+    }
+
+    private void closeSockets() {
+        try {
+            host.flows().close();
+            host.decisions().close();
+        } catch (IOException e) {
+            LOG.debug("forwarding: cannot close a netlink socket", e);
+        }
+    }
+
+    private static void await(ScheduledExecutorService thread, Runnable task) {
+        try {
+            thread.submit(task).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("forwarding: the update of the kernel has not finished", e);
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.millrace.proxy.feature.forwarding;
+
+import io.millrace.proxy.backend.balance.HashKey;
+import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.config.ClusterConfig;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.RecoveryPart;
+import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.net.transfer.UpgradePart;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ties forwarding to the life of a node. The kernel is changed only once the node has bound its ports and any predecessor
+ * has stopped writing. An upgrade passes nothing on, because the kernel and the peers hold all state.
+ */
+@NullMarked
+final class ForwardingPart implements FeaturePart, UpgradePart {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardingPart.class);
+
+    private final NodeContext node;
+    private volatile Map<Service, Forwarder.Wanted> wanted = Map.of();
+    private volatile @Nullable Forwarder forwarder;
+
+    /** Whether the node has started with services, and has not been ready yet. */
+    private volatile boolean joining;
+
+    private volatile long joinByMillis;
+    private boolean active;
+
+    ForwardingPart(NodeContext node) {
+        this.node = node;
+    }
+
+    /** Identifies this node's tables among those of other nodes on the host. */
+    private long owner() {
+        return HashKey.of(node.decisions().store().node());
+    }
+
+    @Override
+    public Prepared<Void> prepare(Config next) throws ConfigChangeException {
+        for (Binding binding : ForwardingConfig.bindings(next)) {
+            Forwarder.Wanted before = wanted.get(binding.service());
+            try {
+                if (before == null || !before.binding().policy().equals(binding.policy())) {
+                    Nft.check(new Ruleset(binding.service(), binding.policy(), owner()).rules());
+                }
+            } catch (IOException e) {
+                throw new ConfigChangeException("listener " + binding.listener().name() + ": " + e.getMessage());
+            }
+        }
+        return Prepared.onCommit(this::apply);
+    }
+
+    @Override
+    public synchronized void onPools(Config config, Pools pools) {
+        Map<Service, Forwarder.Wanted> next = new HashMap<>();
+        ForwardingConfig.bindings(config)
+                .forEach(binding -> next.put(
+                        binding.service(),
+                        new Forwarder.Wanted(binding, pools.named(binding.pool().name()))));
+        wanted = next;
+        if (forwarder != null) {
+            forwarder.follow(next);
+        }
+    }
+
+    @Override
+    public void onStarted() {
+        ClusterConfig cluster = node.active().config().cluster();
+        joinByMillis =
+                Forwarder.now() + (cluster == null ? 0 : cluster.readyWithin().toMillis());
+        joining = !wanted.isEmpty() && !node.inheritance().waiting();
+        node.inheritance().onceReleased(this::activate);
+    }
+
+    private synchronized void activate() {
+        active = true;
+        apply();
+    }
+
+    private synchronized void apply() {
+        if (active && forwarder == null && !wanted.isEmpty()) {
+            forwarder = new Forwarder(node, owner());
+            forwarder.follow(wanted);
+        }
+        if (active && forwarder != null) {
+            forwarder.apply();
+        }
+    }
+
+    List<ServiceState> states() {
+        return forwarder == null ? List.of() : forwarder.states();
+    }
+
+    @Override
+    public @Nullable String unreadyReason() {
+        if (!joining) {
+            return null;
+        }
+        if (forwarder == null || !forwarder.installed()) {
+            return "forwarding: the rules are not in the kernel yet";
+        }
+        if (node.decisions().inCluster() && !forwarder.caughtUp()) {
+            if (Forwarder.now() < joinByMillis) {
+                return "forwarding: copying the flows of the other nodes";
+            }
+            LOG.warn("forwarding: cluster.ready-within has passed; this node is ready without some flows of its peers");
+        }
+        joining = false;
+        return null;
+    }
+
+    @Override
+    public RecoveryPart recovery() {
+        return new RecoveryPart() {
+            @Override
+            public boolean caughtUp() {
+                return wanted.isEmpty() || forwarder == null || forwarder.caughtUp();
+            }
+        };
+    }
+
+    @Override
+    public void pause(TransferSink successor) {
+        if (forwarder != null) {
+            forwarder.pause(true);
+        }
+    }
+
+    @Override
+    public void resume() {
+        if (forwarder != null) {
+            forwarder.pause(false);
+        }
+    }
+
+    @Override
+    public void release(TransferSink successor) {
+        close();
+    }
+
+    @Override
+    public synchronized void close() {
+        active = false;
+        if (forwarder != null) {
+            forwarder.close();
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.millrace.proxy.feature.forwarding;
+
+import org.jspecify.annotations.NullMarked;
+
+/** How a tcp or udp listener passes traffic to its endpoints. */
+@NullMarked
+enum Mode {
+    /** Through sockets of this process. */
+    RELAY,
+    /** The kernel rewrites both addresses, so replies return through the node. */
+    NAT,
+    /** The kernel passes packets on unchanged, and the endpoint replies to the client. */
+    DIRECT
+}

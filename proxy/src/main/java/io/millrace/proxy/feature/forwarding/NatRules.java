@@ -1,0 +1,130 @@
+package io.millrace.proxy.feature.forwarding;
+
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The {@link Ruleset} templates of {@code nat}. Flows are conntrack entries with one of our {@link Marks}. */
+@NullMarked
+final class NatRules {
+    /** With the short SYN timeout, a client that repeats its SYN leaves a dead endpoint. The others free ports early. */
+    static final String SETS = """
+            map targets { type mark : <addressType> . inet_service; }
+            set endpoints { type <addressType> . inet_service; }
+            [tcp] ct timeout brief { protocol tcp; policy = { syn_sent: 2, syn_recv: 20, time_wait: 10 }; }
+            """;
+
+    /** Without {@code guard}, this host would reset a connection whose copy has not arrived yet. */
+    static final String HOOKS = """
+            chain arrive {
+                type nat hook prerouting priority -110;
+                <ip> daddr <vip> <protocol> dport <port> iif != lo goto service
+            }
+            chain service {
+                [tcp] <first> delete @not_forwarded { <key> } goto pick
+                [tcp] <key> @not_forwarded accept
+                goto pick
+            }
+            chain picked {
+                <first> ct mark @started
+                [tcp] ct timeout set "brief"
+                meta l4proto <protocol> dnat to ct mark map @targets
+                drop
+            }
+            chain pass {
+                type filter hook forward priority -10;
+                <ours> goto by_direction
+            }
+            chain by_direction {
+                ct direction original goto packet_in
+                goto packet_out
+            }
+            chain leave {
+                type nat hook postrouting priority 90;
+                <ours> snat to <vip>
+            }
+            chain guard {
+                type filter hook input priority -10;
+                <ip> daddr <vip> <protocol> dport <port> ct state invalid drop
+                <ip> daddr <vip> ct state invalid,new <ip> saddr . <protocol> sport @endpoints goto stray
+            }
+            chain stray {
+                socket transparent { 0, 1 } accept
+                drop
+            }
+            """;
+
+    /** Written once for the packets of clients, and once for those of endpoints. */
+    static final String SIDE = """
+            chain packet_<side> {
+                <endpoint> @<bytes>
+                [tcp] tcp flags syn goto syn_<side>
+                [tcp] ct mark & <closed> == <closed> accept
+                ct mark & <established> == 0 ct mark set ct mark | <established> jump begin_<side>
+                [tcp] tcp flags fin,rst goto close_<side>
+                goto track_<side>
+            }
+            chain begin_<side> {
+                update @fresh { <key> timeout <eventTime> }
+            }
+            chain syn_<side> {
+                [tcp] ct mark & <established> == 0 accept
+                [tcp] <first> <endpoint> != @keepers ct mark set ct mark | <stale> goto end_<side>
+            }
+            chain close_<side> {
+                [tcp] tcp flags rst ct mark set ct mark | <closed>
+                [tcp] ct mark set ct mark | <fin>
+                [tcp] ct mark & <closed> == <closed> goto end_<side>
+                [tcp] delete @reported { <key> } goto track_<side>
+            }
+            """;
+
+    private NatRules() {}
+
+    static Map<String, Object> values(Service service) {
+        int closed = Flow.CLOSED << Marks.ENDED_SHIFT;
+        String ours = String.format(
+                Locale.ROOT,
+                "meta l4proto %s ct mark & %#x == %#x ct original proto-dst %d ct original %s daddr %s",
+                service.protocol(),
+                Marks.SIGNATURE_MASK,
+                Marks.SIGNATURE,
+                service.address().getPort(),
+                service.family(),
+                service.ip());
+        return Map.of(
+                "keyType",
+                service.ipv4() ? "type ipv4_addr . inet_service" : "type ipv6_addr . inet_service",
+                "mark",
+                "ct mark",
+                "endpoint",
+                "ct mark & %#x".formatted(Marks.SIGNATURE_MASK | Marks.MAX_ENDPOINTS),
+                "ours",
+                ours,
+                "bytes",
+                "to_endpoint",
+                "established",
+                Marks.ESTABLISHED,
+                "closed",
+                closed,
+                "stale",
+                Marks.STALE | closed,
+                "fin",
+                Flow.CLIENT_FIN << Marks.ENDED_SHIFT);
+    }
+
+    /** In the forward hook, the destination of a reply is the client again. */
+    static Map<String, Object> replyValues(Service service) {
+        return Map.of(
+                "side",
+                "out",
+                "key",
+                service.family() + " daddr . th dport",
+                "source",
+                KeyLayout.ofSessions(service).expression.replace("saddr", "daddr"),
+                "bytes",
+                "to_client",
+                "fin",
+                Flow.ENDPOINT_FIN << Marks.ENDED_SHIFT);
+    }
+}

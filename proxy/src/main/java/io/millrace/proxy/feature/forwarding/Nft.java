@@ -1,0 +1,78 @@
+package io.millrace.proxy.feature.forwarding;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the {@code nft} program. A script is one transaction, so a failure leaves the old rules. */
+@NullMarked
+final class Nft {
+    private static final long TIMEOUT_SECONDS = 20;
+    private static final int MAX_OUTPUT_BYTES = 16 << 20;
+
+    private Nft() {}
+
+    /** Searches the PATH, and the system directories that the PATH of an ordinary user lacks. */
+    static Optional<Path> program() {
+        return Stream.of((System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/sbin").split(":", -1))
+                .map(directory -> Path.of(directory, "nft"))
+                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+                .findFirst();
+    }
+
+    static void apply(String script) throws IOException {
+        run(script, "-f", "-");
+    }
+
+    /** Has the kernel validate a script without applying it. */
+    static void check(String script) throws IOException {
+        run(script, "-c", "-f", "-");
+    }
+
+    static String run(String input, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.add(
+                0,
+                program()
+                        .orElseThrow(() -> new IOException("nft is not installed; install the nftables package"))
+                        .toString());
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        CompletableFuture<Process> exit = process.onExit()
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .whenComplete((ended, late) -> {
+                    if (late != null) {
+                        process.toHandle().destroyForcibly();
+                    }
+                });
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input.getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException exitedEarly) {
+            // Its output has the reason.
+        }
+        try (InputStream out = process.getInputStream()) {
+            String output = new String(out.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
+            if (exit.get().exitValue() != 0) {
+                throw new IOException("nft failed: %.400s"
+                        .formatted(output.lines().limit(2).map(String::strip).collect(Collectors.joining(": "))));
+            }
+            return output;
+        } catch (ExecutionException e) {
+            throw new IOException("nft did not finish within " + TIMEOUT_SECONDS + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while nft was running", e);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.millrace.proxy.feature.forwarding;
+
+import io.millrace.proxy.config.AccessConfig;
+import io.millrace.proxy.config.AffinityConfig;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.TableConfig;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a listener and its pool that shape the rules of a service.
+ *
+ * @param sessions the source affinity table; null for none
+ * @param retired whether only existing flows are forwarded, because the configuration no longer has the service
+ */
+@NullMarked
+record Policy(
+        @Nullable AccessConfig access,
+        long idleMillis,
+        boolean hashesSource,
+        @Nullable TableConfig sessions,
+        boolean failsWhenDown,
+        boolean retired) {
+    /** The kernel keeps an entry this much longer than the process, which normally removes it. */
+    static final long SLACK_MILLIS = 90_000;
+
+    /** The idle timeout of a {@code direct} connection after the client's FIN. The node never sees that of the endpoint. */
+    static final long CLOSING_MILLIS = 60_000;
+
+    /** Stands in for {@code off}, so that abandoned flows expire. It is conntrack's default. */
+    private static final long MAX_IDLE_MILLIS = TimeUnit.DAYS.toMillis(5);
+
+    static Policy of(ListenerConfig listener, PoolConfig pool) {
+        Duration idle = listener.protocol() == Protocol.UDP
+                ? listener.udp().idleTimeout()
+                : pool.timeouts().relayIdle();
+        AffinityConfig affinity = pool.affinity();
+        boolean sticky =
+                affinity != null && affinity.table() != null && affinity.table().on() == TableConfig.On.SOURCE;
+        return new Policy(
+                listener.access(),
+                Math.min(idle.toMillis(), MAX_IDLE_MILLIS),
+                sticky || pool.balance().hashes(),
+                sticky ? affinity.table() : null,
+                sticky && affinity.onDown() == AffinityConfig.OnDown.FAIL,
+                false);
+    }
+
+    Policy retire() {
+        return new Policy(null, idleMillis, hashesSource, null, false, true);
+    }
+
+    /** How often the kernel reports that a busy flow is still in use. An idle timeout can be late by this much. */
+    long reportMillis() {
+        long shortest = sessions == null
+                ? idleMillis
+                : Math.min(idleMillis, sessions.idle().toMillis());
+        return Math.max(500, Math.min(shortest / 4, 30_000));
+    }
+
+    /** How long a flow lives after its last report. */
+    long flowMillis() {
+        return idleMillis + reportMillis();
+    }
+
+    /** The same for a session. It is renewed by the reports of its flows, so two delays add up. */
+    long sessionMillis() {
+        return sessions == null ? 0 : sessions.idle().toMillis() + 2 * reportMillis();
+    }
+
+    /** How long a connection that the kernel must not forward is remembered. */
+    long localMillis() {
+        return Math.max(idleMillis, TimeUnit.HOURS.toMillis(1));
+    }
+}
