@@ -6,6 +6,7 @@ import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.StatusMember;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,5 +27,10 @@ public final class ForwardingFeature implements Feature {
     @Override
     public FeaturePart start(NodeContext node) {
         return new ForwardingPart(node);
+    }
+
+    @Override
+    public StatusMember<?> statusMember() {
+        return new ForwardingStatusMember();
     }
 }

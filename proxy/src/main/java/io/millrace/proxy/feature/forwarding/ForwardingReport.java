@@ -1,0 +1,67 @@
+package io.millrace.proxy.feature.forwarding;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.control.report.Words;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code forwarding} member of {@code /status}. */
+@NullMarked
+record ForwardingReport(List<ForwardedAddress> services) {
+    record ForwardedAddress(
+            String listener,
+            String pool,
+            String address,
+            @JsonPropertyDescription("tcp or udp") String protocol,
+            @JsonPropertyDescription("nat or direct") String mode,
+            @JsonPropertyDescription("Its nftables table") String table,
+
+            @JsonPropertyDescription("Whether its rules are in the kernel")
+            boolean active,
+
+            @JsonPropertyDescription("Whether a reload removed it, and it only finishes its flows")
+            boolean retired,
+
+            @JsonPropertyDescription("Open flows whose last packet passed this node")
+            int connections,
+
+            @JsonPropertyDescription("Open flows of other nodes, which this node can take over")
+            int copies,
+
+            @JsonPropertyDescription("Entries of the source affinity table")
+            int sessions,
+
+            @JsonPropertyDescription("The nodes that it exchanges flows with")
+            List<String> peers,
+
+            @JsonPropertyDescription("How often a limit kept a flow or session from being recorded")
+            long omitted,
+
+            @JsonPropertyDescription("How often its table was restored")
+            long restores,
+
+            @JsonPropertyDescription("An error of the last seconds; may be missing") @Nullable
+            String failure) {
+        static ForwardedAddress of(ServiceState state) {
+            Service service = state.binding().service();
+            return new ForwardedAddress(
+                    state.binding().listener().name(),
+                    state.binding().pool().name(),
+                    IpLiteral.textWithPort(service.address()),
+                    service.protocol(),
+                    Words.word(service.mode()),
+                    service.table(),
+                    state.forwarding(),
+                    state.retired(),
+                    state.flows().open() - state.flows().copies(),
+                    state.flows().copies(),
+                    state.sessions(),
+                    state.peers(),
+                    state.omitted(),
+                    state.restores(),
+                    state.failure());
+        }
+    }
+}
