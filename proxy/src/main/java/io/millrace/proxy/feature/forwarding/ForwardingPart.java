@@ -8,6 +8,7 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.RecoveryPart;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
@@ -97,6 +98,11 @@ final class ForwardingPart implements FeaturePart, UpgradePart {
         if (active && forwarder != null) {
             forwarder.apply();
         }
+    }
+
+    /** What on this host keeps forwarding from working. Threading: any thread. */
+    List<ProblemReport> hostProblems() {
+        return List.of();
     }
 
     List<ServiceState> states() {
