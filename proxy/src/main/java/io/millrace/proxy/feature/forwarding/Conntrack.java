@@ -40,6 +40,7 @@ final class Conntrack {
     private static final int TCP_FLAGS_REPLY = 5;
 
     private static final int TCP_ESTABLISHED = 3;
+    private static final int TCP_TIME_WAIT = 7;
     private static final int REPLIED_ASSURED_CONFIRMED = 2 | 4 | 8;
 
     /** IP_CT_TCP_FLAG_BE_LIBERAL, as a byte of flags and a byte of mask. */
@@ -220,13 +221,17 @@ final class Conntrack {
         }
         Attributes replyPorts = entry.get(REPLY).get(TRANSPORT);
         byte[] endpoint = entry.get(REPLY).get(ADDRESSES).get(source).bytes();
+        Attributes tcp = entry.get(PROTOCOL_INFO).get(TCP);
+        // Two FINs on two processors can overwrite each other's bit in the mark.
+        int ended =
+                tcp.get(TCP_STATE).number() == TCP_TIME_WAIT ? Flow.CLOSED : (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED;
         Flow flow = new Flow(
                 FlowKey.of(addresses.get(source).bytes(), (int)
                         ports.get(SOURCE_PORT).number()),
                 Flow.endpoint(endpoint, (int) replyPorts.get(SOURCE_PORT).number()),
                 (int) replyPorts.get(DESTINATION_PORT).number(),
-                (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED);
-        long flags = entry.get(PROTOCOL_INFO).get(TCP).get(TCP_FLAGS_ORIGINAL).number();
+                ended);
+        long flags = tcp.get(TCP_FLAGS_ORIGINAL).number();
         return Optional.of(
                 new Entry(flow, entry.get(TIMEOUT).number() * 1000, mark, service.tcp() && (flags & LIBERAL) == 0));
     }

@@ -54,7 +54,10 @@ final class NatRules {
             }
             """;
 
-    /** Written once for the packets of clients, and once for those of endpoints. */
+    /**
+     * Written once for the packets of clients, and once for those of endpoints. Conntrack can reuse the entry of a closing
+     * connection for a new one, so a SYN-ACK clears the state in the mark.
+     */
     static final String SIDE = """
             chain packet_<side> {
                 <endpoint> @<bytes>
@@ -69,6 +72,7 @@ final class NatRules {
             }
             chain syn_<side> {
                 [tcp] ct mark & <established> == 0 accept
+                [tcp] tcp flags ack ct mark & <closed> != 0 ct mark set <endpoint>
                 [tcp] <first> <endpoint> != @keepers ct mark set ct mark | <stale> goto end_<side>
             }
             chain close_<side> {

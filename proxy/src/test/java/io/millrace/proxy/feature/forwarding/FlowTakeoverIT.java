@@ -45,13 +45,7 @@ class FlowTakeoverIT {
             for (int host : new int[] {1, 0, 1}) {
                 lab.routeTo(host);
                 // The backend speaks first, and moves the TCP window far from what the other node has seen.
-                for (int round = 0; round < 20; round++) {
-                    lab.backends.get(0).push(30_000);
-                    for (Client client : tcp) {
-                        assertThat(client.tcp().getInputStream().readNBytes(30_000))
-                                .hasSize(30_000);
-                    }
-                }
+                lab.download(tcp, 20);
                 expect(tcp, 'a');
                 expect(udp, 'a');
                 lab.await(1 - host, state -> state.flows().copies() == 5 && state.failure() == null);

@@ -14,6 +14,7 @@ import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -248,6 +249,17 @@ final class ForwardingLab implements AutoCloseable {
 
     static void expect(List<Client> clients, char response) {
         clients.forEach(client -> assertThat(client.ask()).as("%s", client).isEqualTo(response));
+    }
+
+    /** Backend a sends 30 kB in each round, without a request. These must be all of its clients. */
+    void download(List<Client> readers, int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            assertThatCode(() -> backends.get(0).push(30_000)).doesNotThrowAnyException();
+            readers.forEach(client -> assertThatCode(
+                            () -> new DataInputStream(client.tcp().getInputStream()).readFully(new byte[30_000]))
+                    .as("%s", client)
+                    .doesNotThrowAnyException());
+        }
     }
 
     /** Waits until ten new clients in a row get a response. */

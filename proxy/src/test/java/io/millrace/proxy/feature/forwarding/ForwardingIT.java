@@ -1,0 +1,286 @@
+package io.millrace.proxy.feature.forwarding;
+
+import static io.millrace.proxy.feature.forwarding.FlowTakeoverIT.preferringB;
+import static io.millrace.proxy.feature.forwarding.ForwardingLab.NAT4;
+import static io.millrace.proxy.feature.forwarding.ForwardingLab.TCP;
+import static io.millrace.proxy.feature.forwarding.ForwardingLab.UDP;
+import static io.millrace.proxy.feature.forwarding.ForwardingLab.config;
+import static io.millrace.proxy.feature.forwarding.ForwardingLab.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.feature.forwarding.ForwardingLab.Client;
+import io.millrace.proxy.lab.Poll;
+import io.millrace.proxy.lab.Shell;
+import io.millrace.proxy.testing.Background;
+import io.millrace.proxy.testing.OwnNetwork;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What clients get from a real kernel, in both modes and both address families. */
+@Tag("forwarding")
+@Timeout(240)
+@ExtendWith(OwnNetwork.class)
+class ForwardingIT {
+    private static final String PLAIN = config(TCP, "", "");
+    private static final String QUICK_FAILBACK = "failover: { hold-down: 1s, ramp-step: 100%, slow-start: 0s },";
+    private static final String STICKY = "affinity: { table: { on: source } },";
+
+    @Test
+    void failsOverAndBackAndClosesOnDown(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(
+                    0,
+                    config(
+                            Stream.concat(TCP.stream(), UDP.stream()).toList(),
+                            "",
+                            QUICK_FAILBACK + "close-on-down: true,"));
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> onA = lab.connect(TCP, 2, 'a');
+            List<Client> udp = lab.connect(UDP, 2, 'a');
+            assertThat(lab.backends.get(0).connections)
+                    .extracting(socket -> NetUtil.toAddressString(socket.getInetAddress()))
+                    .containsOnly("10.8.0.1", "fd00:8::1", "10.9.0.1", "fd00:9::1");
+            lab.await(0, state -> state.flows().open() == 2);
+
+            lab.backends.get(0).healthy(false);
+            lab.awaitNewClients(TCP, 'b');
+            lab.await(0, state -> state.flows().open() == 0);
+            expect(udp, 'b');
+            List<Client> onB = lab.connect(TCP, 2, 'b');
+
+            lab.backends.get(0).healthy(true);
+            lab.awaitNewClients(TCP, 'a');
+            expect(onA, '!');
+            expect(onB, 'b');
+        }
+    }
+
+    @Test
+    void pendingConnectsAndUdpFlowsLeaveASilentEndpoint(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null);
+                Background threads = new Background()) {
+            lab.start(0, config(Stream.concat(TCP.stream(), UDP.stream()).toList(), "", ""));
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> udp = lab.connect(UDP, 1, 'a');
+            List<Client> lost = lab.connect(TCP, 1, 'a');
+            lab.await(0, state -> state.flows().open() == 1);
+            lab.backends.get(0).machine.link(false);
+            for (Future<Character> response : TCP.stream()
+                    .map(lab::client)
+                    .map(client -> threads.start(client::ask))
+                    .toList()) {
+                assertThat(response.get()).isEqualTo('b');
+            }
+            lab.await(
+                    0, state -> state.binding().service().tcp() || state.flows().open() == 0);
+            expect(udp, 'b');
+
+            // A client that gave up without a reset uses the same port again.
+            Shell.HOST.run(
+                    "nft 'table inet mute { chain out { type filter hook output priority 0; tcp flags rst drop; }; }'");
+            for (Client old : lost) {
+                var local = old.tcp().getLocalSocketAddress();
+                old.tcp().setSoLinger(true, 0);
+                old.close();
+                Client again = lab.client(old.service());
+                again.tcp().setReuseAddress(true);
+                again.tcp().bind(local);
+                expect(List.of(again), 'b');
+            }
+        } finally {
+            Shell.HOST.run("nft 'add table inet mute; delete table inet mute'");
+        }
+    }
+
+    @Test
+    void accessAppliesToNewClientsWhenTheReloadReturns(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(
+                    0,
+                    config(
+                            TCP,
+                            "access: { allow: [ 10.9.0.0/30, 'fd00:9::/126' ], deny: [ 10.0.0.0/8, '::/0' ] },",
+                            ""));
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> open = lab.connect(TCP, 1, 'a');
+            for (String access : List.of(
+                    "allow: [ 0.0.0.0/0, '::/0' ], deny: [ 10.9.0.1, 'fd00:9::1' ]", "allow: [ 192.0.2.0/24 ]")) {
+                lab.reload(0, config(TCP, "access: { " + access + " },", ""));
+                lab.connect(TCP, 1, '!');
+                expect(open, 'a');
+            }
+            lab.reload(0, preferringB(PLAIN).replaceAll("(\"[^ ]*22]?:7000\")", "{ address: $1, state: drain }"));
+            lab.connect(TCP, 1, '!');
+            lab.reload(0, PLAIN);
+            lab.awaitNewClients(TCP, 'a');
+        }
+    }
+
+    @Test
+    void idleConnectionsEndOnBothNodesAndBusyOnesStay(@TempDir Path directory) throws Exception {
+        String config = config(TCP, "", "timeouts: { stream-idle: 4s },");
+        try (ForwardingLab lab = new ForwardingLab(directory)) {
+            lab.start(0, config);
+            lab.start(1, preferringB(config));
+            List<Client> busy = lab.connect(TCP, 1, 'a');
+            List<Client> idle = lab.connect(TCP, 2, 'a');
+            for (int open : new int[] {3, 1}) {
+                Poll.until(() -> open + " flows on both nodes", () -> {
+                    expect(busy, 'a');
+                    return Stream.of(0, 1)
+                            .flatMap(host -> lab.part(host).states().stream())
+                            .allMatch(state -> state.flows().open() == open);
+                });
+            }
+            expect(idle, '!');
+            lab.routeTo(1);
+            expect(busy, 'a');
+        }
+    }
+
+    @Test
+    void sessionsReachThePeerAndTheOtherListenersOfThePool(@TempDir Path directory) throws Exception {
+        Service second = new Service(Mode.NAT, true, new InetSocketAddress(NAT4.ip(), 7001));
+        List<Service> all = Stream.concat(TCP.stream(), Stream.of(second)).toList();
+        String config = config(TCP, "", STICKY)
+                .replace(
+                        "pools:",
+                        "  - { name: second, bind: 10.8.0.1:7001, protocol: tcp, forwarding: nat, pool: nat-tcp4 }\npools:");
+        try (ForwardingLab lab = new ForwardingLab(directory)) {
+            lab.start(0, config);
+            lab.start(1, preferringB(config));
+            lab.connect(TCP, 1, 'a').forEach(Client::close);
+            lab.await(1, state -> state.sessions() == 1);
+            lab.routeTo(1);
+            lab.connect(all, 3, 'a');
+
+            lab.reload(1, preferringB(config).replace("affinity: {", "affinity: { on-down: fail,"));
+            lab.backends.get(0).healthy(false);
+            lab.awaitNewClients(all, '!');
+            lab.reload(1, preferringB(config));
+            lab.connect(all, 3, 'b');
+        }
+    }
+
+    @Test
+    void aHalfClosedDownloadSurvivesAMove(@TempDir Path directory) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(directory)) {
+            lab.start(0, PLAIN);
+            lab.start(1, preferringB(PLAIN));
+            List<Client> clients = new ArrayList<>();
+            for (Service service : TCP) {
+                Client client = lab.connect(List.of(service), 1, 'a').get(0);
+                client.tcp().getOutputStream().write('h');
+                client.tcp().shutdownOutput();
+                clients.add(client);
+            }
+            Poll.until(() -> "the copies", () -> {
+                lab.download(clients, 1);
+                return lab.part(1).states().stream()
+                        .noneMatch(state -> state.flows().used().isEmpty());
+            });
+            lab.routeTo(1);
+            lab.download(clients, 20);
+        }
+    }
+
+    @Test
+    void connectionsSurviveTurningForwardingOnAndOff(@TempDir Path unused) throws Exception {
+        String relay = PLAIN.replaceAll("forwarding: \\w+", "forwarding: relay");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, relay);
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> relayed = lab.connect(TCP, 2, 'a');
+            lab.reload(0, PLAIN);
+            List<Client> forwarded = lab.connect(TCP, 1, 'a');
+            lab.await(0, state -> state.flows().open() == 1);
+            lab.download(Stream.concat(relayed.stream(), forwarded.stream()).toList(), 1);
+            expect(relayed, 'a');
+
+            lab.reload(0, relay);
+            List<Client> relayedAgain = lab.connect(TCP, 2, 'a');
+            lab.await(0, ServiceState::retired);
+            expect(forwarded, 'a');
+            lab.reload(0, PLAIN);
+            Stream.of(relayed, forwarded, relayedAgain).forEach(clients -> expect(clients, 'a'));
+
+            lab.reload(0, relay);
+            forwarded.forEach(Client::close);
+            Poll.until(() -> "no service", () -> lab.part(0).states().isEmpty());
+            assertThat(lab.hosts.get(0).run("nft list tables")).isEmpty();
+            expect(relayed, 'a');
+        }
+    }
+
+    @Test
+    void aDamagedTableIsRestoredWithItsFlows(@TempDir Path directory) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            Machine host = lab.hosts.get(0);
+            lab.start(0, PLAIN);
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> open = lab.connect(TCP, 3, 'a');
+            lab.await(0, state -> state.flows().open() == 3);
+            host.run("{ echo flush ruleset; nft -t list ruleset; } >$1/saved.nft", directory);
+            lab.reload(0, preferringB(PLAIN));
+            List<String> damages = List.of(
+                    "nft flush ruleset", "nft list tables | sed 's/^/flush /' | nft -f -", "nft -f $1/saved.nft");
+            for (String damage : damages) {
+                host.run(damage, directory);
+                lab.await(0, state -> state.restores() == damages.indexOf(damage) + 1 && state.forwarding());
+                expect(open, 'a');
+                lab.awaitNewClients(TCP, 'b');
+            }
+        }
+    }
+
+    @Test
+    void aRestartKeepsFlowsToAnEndpointThatHasLeftThePool(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, PLAIN);
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> before = lab.connect(TCP, 2, 'a');
+            lab.stop(0);
+            List<Client> meanwhile = lab.connect(TCP, 1, 'a');
+            lab.start(0, PLAIN.replaceAll("\\{ name: a, .*role: backup,", "{ name: b,"));
+            lab.awaitNewClients(TCP, 'b');
+            lab.await(0, state -> state.flows().open() == 3);
+            expect(before, 'a');
+            expect(meanwhile, 'a');
+        }
+    }
+
+    @Test
+    void theEndpointLearnsASmallerPathMtu(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null);
+                Machine far = new Machine(31);
+                Machine router = new Machine(32)) {
+            far.run("""
+                    ip address add 10.7.0.1 dev lo; ip address add fd00:7::1 dev lo nodad
+                    ip route add 10.8.0.0/24 via 10.9.0.11 src 10.7.0.1; ip route add fd00:8::/64 via fd00:9::11 src fd00:7::1
+                    """);
+            router.run("""
+                    sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
+                    ip route add 10.7.0.1 via 10.9.0.31 mtu lock 1300; ip route add fd00:7::1 via fd00:9::31 mtu lock 1300
+                    ip route add 10.8.0.0/24 via 10.9.0.11; ip route add fd00:8::/64 via fd00:9::11
+                    """);
+            Stream.of(lab.hosts.get(0), lab.backends.get(0).machine)
+                    .forEach(machine ->
+                            machine.run("ip route add 10.7.0.1 via 10.9.0.32; ip route add fd00:7::1 via fd00:9::32"));
+            lab.start(0, PLAIN);
+            lab.awaitNewClients(TCP, 'a');
+            lab.download(far.call(() -> lab.connect(TCP, 1, 'a')), 3);
+            assertThat(lab.backends.get(0).machine.run("ip route get 10.7.0.1; ip route get fd00:7::1 from fd00:8::2"))
+                    .containsSubsequence("mtu 1300", "mtu 1300");
+        }
+    }
+}
