@@ -352,14 +352,20 @@ final class CtlCommand extends Ctl {
             throws CommandFailure {
         AdminClient node = client();
         if (pool == null) {
-            show(node.get("/sessions"), Sessions.class, answer -> Tables.sessions(answer.tables()));
+            show(
+                    node.get("/sessions"),
+                    Sessions.class,
+                    answer -> Tables.withNote(Tables.sessions(answer.tables()), answer.note()));
         } else if (client == null) {
             throw CommandFailure.misused("sessions of " + pool + ": which client? (expected: POOL CLIENT, or neither)");
         } else {
             show(
                     node.get(AdminClient.path("sessions", pool) + "?client=" + AdminClient.encoded(client)),
                     ClientSession.class,
-                    answer -> List.of(Line.plain(Objects.requireNonNullElse(answer.endpoint(), "bound to nobody"))));
+                    answer -> Tables.withNote(
+                            List.of(Line.plain(Objects.requireNonNullElse(
+                                    answer.endpoint(), answer.note() == null ? "bound to nobody" : "unknown"))),
+                            answer.note()));
         }
     }
 
@@ -399,7 +405,7 @@ final class CtlCommand extends Ctl {
         show(
                 client().get("/connections?by=" + AdminClient.encoded(order) + "&limit=" + limit),
                 Connections.class,
-                answer -> Tables.connections(answer.connections()));
+                answer -> Tables.withNote(Tables.connections(answer.connections()), answer.note()));
     }
 
     @Command(name = "log-level", description = "Show the log level, or override it until the process ends.")

@@ -19,6 +19,7 @@ import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Answers of the admin API as tables. */
 final class Tables {
@@ -49,6 +50,11 @@ final class Tables {
                 .map(problem -> new Line(Tone.of(problem.severity()), problem.text()))
                 .toList();
         return lines.isEmpty() ? List.of(Line.plain("nothing is wrong")) : Line.first(most, lines, problems.omitted());
+    }
+
+    static List<Line> withNote(List<Line> lines, String noteOrNull) {
+        return Stream.concat(lines.stream(), Stream.ofNullable(noteOrNull).map(Line::plain))
+                .toList();
     }
 
     static List<Line> listeners(List<ListenerReport> listeners) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** What {@code top} shows: what is wrong, pools, endpoints, latest events; with rates between two answers of a node. */
 final class TopPicture {
@@ -43,11 +44,14 @@ final class TopPicture {
     /** Who tells this, since when it runs, and how many clients it has. */
     static Line title(StatusReport status) {
         NodeReport node = status.node();
+        int forwarded = status.listeners().stream()
+                .mapToInt(listener -> Objects.requireNonNullElse(listener.forwarded(), 0))
+                .sum();
         return Line.plain(node.name() + "  Millrace "
                 + node.version() + "  up "
                 + Words.lasting(status.uptimeMillis()) + "  connections "
                 + node.connections() + " of "
-                + node.connectionLimit());
+                + node.connectionLimit() + (forwarded == 0 ? "" : ", and " + forwarded + " forwarded"));
     }
 
     /** The picture in at most {@code height} lines, of which each part gets some. */

@@ -15,7 +15,11 @@ public final class FailureCounts {
     private final Map<String, LongAdder> byWord = new ConcurrentHashMap<>();
 
     public void add(String word) {
-        byWord.computeIfAbsent(word, unseen -> new LongAdder()).increment();
+        add(word, 1);
+    }
+
+    public void add(String word, long count) {
+        byWord.computeIfAbsent(word, unseen -> new LongAdder()).add(count);
     }
 
     public long count(String word) {

@@ -419,6 +419,12 @@ public final class Pool {
         return counters.picks().sums();
     }
 
+    /** Counts connections that the kernel has sent to one of its endpoints. Threading: any thread. */
+    public void forwarded(Endpoint endpoint, long connections) {
+        counters.picks().forwarded(tierOf(endpoint), connections);
+        endpoint.exchanges().add(connections);
+    }
+
     /** This pool as health decisions see it. */
     public PoolPlan plan() {
         return plan;

@@ -19,12 +19,17 @@ final class TierPicks {
     private final long[][] countsOfWorker;
 
     TierPicks(int workers) {
-        this.countsOfWorker = new long[workers][TIERS];
+        this.countsOfWorker = new long[workers + 1][TIERS];
     }
 
     void count(int worker, int tier) {
         long[] counts = countsOfWorker[worker];
         COUNT.setOpaque(counts, tier, counts[tier] + 1);
+    }
+
+    /** Adds picks of the kernel, which have the last row. Threading: any thread. */
+    void forwarded(int tier, long picks) {
+        COUNT.getAndAdd(countsOfWorker[countsOfWorker.length - 1], tier, picks);
     }
 
     long[] sums() {

@@ -88,6 +88,9 @@ public final class Endpoint {
         }
     }
 
+    /** Connections that the kernel forwards. They stay out of {@link #traffic}, which drives ejection and balancing. */
+    public record Forwarded(LongAdder open, LongAdder ok, LongAdder failed) {}
+
     private final Identity identity;
     private final String nameInPool;
     private final byte[] addressText;
@@ -112,6 +115,7 @@ public final class Endpoint {
     private final LongAdder connects = new LongAdder();
     private final LongAdder connectFailures = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
+    private final Forwarded forwarded = new Forwarded(new LongAdder(), new LongAdder(), new LongAdder());
 
     public Endpoint(Identity identity, int workers) {
         this.identity = identity;
@@ -247,6 +251,20 @@ public final class Endpoint {
     /** What live traffic saw of it. */
     public Traffic traffic() {
         return traffic;
+    }
+
+    public Forwarded forwarded() {
+        return forwarded;
+    }
+
+    /** Active requests and connections, including forwarded ones. */
+    public int inFlight() {
+        return traffic.inFlight() + forwarded.open().intValue();
+    }
+
+    /** Requests and connections that succeeded, including forwarded ones. */
+    public long ok() {
+        return traffic.ok() + forwarded.ok().sum();
     }
 
     /** It learns only in a pool with {@code overload}. */

@@ -1,7 +1,7 @@
 package io.millrace.proxy.control.decision;
 
-import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,10 +41,10 @@ final class TierUse {
                     clients.put(new Tier(pool.name(), tier), picks[tier]);
                 }
             } else {
-                for (MemberPlan member : pool.plan().members()) {
+                for (Endpoint endpoint : pool.endpoints()) {
                     clients.merge(
-                            new Tier(pool.name(), member.tier()),
-                            member.traffic().ok() + member.traffic().appFailures(),
+                            new Tier(pool.name(), pool.tierOf(endpoint)),
+                            endpoint.ok() + endpoint.traffic().appFailures(),
                             Long::sum);
                 }
             }

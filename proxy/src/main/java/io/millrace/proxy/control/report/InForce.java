@@ -6,6 +6,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What runs now, for those who show it.
@@ -27,5 +28,17 @@ public record InForce(Config config, List<BoundListener> listeners, List<Pool> p
     public InForce {
         listeners = List.copyOf(listeners);
         pools = List.copyOf(pools);
+    }
+
+    /** A note for output that covers only relayed clients; null if none of the chosen listeners forwards. */
+    public String forwardingNoteOrNull(Predicate<ListenerConfig> chosen) {
+        List<String> names = listeners.stream()
+                .filter(bound -> bound.listener().forwards() && chosen.test(bound.config()))
+                .map(bound -> bound.config().name())
+                .toList();
+        return names.isEmpty()
+                ? null
+                : "clients that the kernel forwards (" + String.join(", ", names)
+                        + ") are not shown; ctl status counts them";
     }
 }

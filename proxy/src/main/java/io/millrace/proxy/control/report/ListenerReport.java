@@ -15,6 +15,9 @@ public record ListenerReport(
         @JsonPropertyDescription("Open connections or UDP flows")
         int open,
 
+        @JsonPropertyDescription("Those of them that the kernel forwards; missing for a listener that only relays")
+        Integer forwarded,
+
         @JsonPropertyDescription("Connections or UDP flows since startup")
         long accepted,
 

@@ -52,7 +52,7 @@ public final class LoadSampler {
                 requests += added.requests();
                 bytesIn += added.bytesIn();
                 bytesOut += added.bytesOut();
-                connections += Math.max(0, endpoint.traffic().inFlight());
+                connections += Math.max(0, endpoint.inFlight());
             }
             double bits = 8.0 * Math.max(bytesIn, bytesOut);
             if (requests > 0 || connections > 0 || bits > 0) {

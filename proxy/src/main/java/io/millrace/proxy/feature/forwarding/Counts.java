@@ -7,6 +7,11 @@ import org.jspecify.annotations.NullMarked;
 /** What the kernel has counted in one interval. Bytes include the IP and transport headers. */
 @NullMarked
 record Counts(Map<InetSocketAddress, Traffic> endpoints, long denied, long unavailable) {
-    /** {@code bytesOut} goes to clients, and stays 0 with {@code direct}. */
-    record Traffic(long connections, long bytesIn, long bytesOut) {}
+    /**
+     * The traffic of one endpoint.
+     *
+     * @param connected handshakes that the endpoint has responded to, and all UDP flows
+     * @param bytesOut to clients; always 0 with {@code direct}
+     */
+    record Traffic(long started, long connected, long bytesIn, long bytesOut) {}
 }

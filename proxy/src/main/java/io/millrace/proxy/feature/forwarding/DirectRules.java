@@ -59,6 +59,7 @@ final class DirectRules {
                 [tcp] goto send
             }
             chain begin {
+                [tcp] meta mark @connected
                 update @fresh { <key> timeout <eventTime> }
                 goto open
             }

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.forwarding;
 
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.WallClock;
@@ -13,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -50,6 +50,9 @@ final class ForwardedService {
     private final Steering steering;
     private final FlowTracker flows;
     private final FlowTracker sessions;
+    private final ServiceFigures figures;
+    private final LastRise lastOmission = new LastRise();
+    private final LastRise lastRestore = new LastRise();
 
     /** DOWN endpoints whose flows this node has closed. */
     private final Set<InetSocketAddress> closedOnDown = new HashSet<>();
@@ -72,6 +75,7 @@ final class ForwardedService {
         this.policy = binding.policy();
         this.pool = pool;
         this.host = host;
+        this.figures = new ServiceFigures(service);
         this.id = HashKey.of(service.table());
         NftTable table = new NftTable(host.flows(), service);
         NftTable decisions = new NftTable(host.decisions(), service);
@@ -235,8 +239,9 @@ final class ForwardedService {
     }
 
     /** Passes on what the kernel has counted since the last call. */
-    void count(Consumer<Counts> reader) {
-        whenAttached("cannot read the counters", () -> reader.accept(targets.count()));
+    void count(InForce active) {
+        figures.bind(binding, active);
+        whenAttached("cannot read the counters", () -> figures.add(targets.count(), census.carried(), Forwarder.now()));
     }
 
     /** Adds its logs, by the numbers that all nodes give them. */
@@ -269,18 +274,23 @@ final class ForwardedService {
         attached = false;
         flows.log.clear();
         sessions.log.clear();
+        figures.clear();
         return attempt("cannot remove the rules", () -> Installation.remove(service, host.flows()));
     }
 
     ServiceState state(FlowExchange exchange) {
+        long omitted = flows.omitted() + sessions.omitted();
         return new ServiceState(
                 binding,
                 installation.hasRules(),
                 policy.retired(),
                 census,
                 sessions.log.size(),
-                flows.omitted() + sessions.omitted(),
+                omitted,
+                lastOmission.isRecent(omitted, Forwarder.now()),
                 restores,
+                lastRestore.isRecent(restores, Forwarder.now()),
+                figures.endpoints(),
                 exchange.peersOf(id),
                 currentFailure());
     }

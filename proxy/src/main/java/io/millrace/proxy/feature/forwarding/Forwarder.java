@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.Decisions;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.sessionsync.shared.SharedState;
@@ -44,6 +45,9 @@ final class Forwarder {
 
     private static final int BYTES_PER_RECORD = 220;
 
+    /** The counters of a larger pool are read with each sweep instead of each poll. */
+    private static final int SMALL_POOL = 100;
+
     /** A service of the active configuration, with the active version of its pool. */
     record Wanted(Binding binding, Pool pool) {}
 
@@ -54,6 +58,7 @@ final class Forwarder {
     private final BlockingQueue<Map.Entry<String, byte[]>> inbox = new ArrayBlockingQueue<>(256);
     private final Map<Service, ForwardedService> services = new ConcurrentHashMap<>();
     private final ForwardedService.Host host;
+    private final NodeContext node;
     private final SharedState cluster;
     private final FlowExchange exchange;
 
@@ -71,6 +76,7 @@ final class Forwarder {
     private volatile boolean hadPeers;
 
     Forwarder(NodeContext node, long owner) {
+        this.node = node;
         Decisions decisions = node.decisions().store();
         // The records may take a quarter of the heap.
         int limit = (int) Math.min(Ruleset.MAX_ELEMENTS, Runtime.getRuntime().maxMemory() / 4 / BYTES_PER_RECORD);
@@ -175,11 +181,13 @@ final class Forwarder {
             // A little early, so that the timer's jitter skips no poll.
             pollAtMillis = nowMillis + POLL_MILLIS * 3 / 4;
             poll();
-            if (nowMillis >= sweepAtMillis) {
+            boolean sweeps = nowMillis >= sweepAtMillis;
+            if (sweeps) {
                 sweepAtMillis = nowMillis + SWEEP_MILLIS - POLL_MILLIS / 2;
                 services.values().forEach(ForwardedService::sweep);
                 reconcile();
             }
+            count(sweeps);
         }
         boolean ready = services.values().stream().allMatch(ForwardedService::ready);
         if (host.inCluster()) {
@@ -201,6 +209,19 @@ final class Forwarder {
                 wake();
             }
         }
+    }
+
+    private void count(boolean all) {
+        InForce active = node.active();
+        services.forEach((service, running) -> {
+            Pool pool = pool(service);
+            // In the middle of a reload, the counts of new endpoints would have no place yet.
+            if (pool == null
+                    || ((all || pool.endpoints().size() <= SMALL_POOL)
+                            && active.pools().contains(pool))) {
+                running.count(active);
+            }
+        });
     }
 
     private void exchange(boolean ready) {

@@ -8,6 +8,8 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.RecoveryPart;
+import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.transfer.TransferSink;
@@ -16,6 +18,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * has stopped writing. An upgrade passes nothing on, because the kernel and the peers hold all state.
  */
 @NullMarked
-final class ForwardingPart implements FeaturePart, UpgradePart {
+final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardingPart.class);
 
     private final NodeContext node;
@@ -125,6 +129,34 @@ final class ForwardingPart implements FeaturePart, UpgradePart {
         }
         joining = false;
         return null;
+    }
+
+    @Override
+    public Map<Object, Consumer<Registration>> metrics() {
+        return wanted.values().stream()
+                .map(Forwarder.Wanted::binding)
+                .map(binding -> new ForwardingMetrics(
+                        this, binding.service(), binding.listener().name()))
+                .collect(Collectors.toMap(group -> group, group -> group));
+    }
+
+    /** A rollback cannot restore a connection that was reset. */
+    @Override
+    public Saved checkpoint() {
+        return () -> {};
+    }
+
+    @Override
+    public List<String> losses(Config next) {
+        List<Service> services =
+                ForwardingConfig.bindings(next).stream().map(Binding::service).toList();
+        return states().stream()
+                .filter(state -> !services.contains(state.binding().service())
+                        && services.stream().anyMatch(state.binding().service()::sameSocket))
+                .map(state -> "listener " + state.binding().listener().name()
+                        + ": the change between nat and direct would reset the connections to "
+                        + state.binding().service() + " (" + state.flows().open() + " now)")
+                .toList();
     }
 
     @Override

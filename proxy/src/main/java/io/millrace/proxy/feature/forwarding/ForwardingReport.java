@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.forwarding;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -9,7 +10,29 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code forwarding} member of {@code /status}. */
 @NullMarked
-record ForwardingReport(List<ForwardedAddress> services) {
+record ForwardingReport(
+        List<ForwardedAddress> services,
+
+        @JsonPropertyDescription("Settings of the host that hinder forwarding")
+        List<ProblemReport> hostProblems) {
+    record ForwardedEndpoint(
+            String name,
+
+            @JsonPropertyDescription("False if it has left the pool and still has flows")
+            boolean inPool,
+
+            @JsonPropertyDescription("Open flows whose last packet passed this node")
+            int connections,
+
+            @JsonPropertyDescription("Flows that this node has sent to it")
+            long started,
+
+            @JsonPropertyDescription("Including IP and transport headers")
+            long sentBytes,
+
+            @JsonPropertyDescription("Missing with direct, where replies bypass the node") @Nullable
+            Long receivedBytes) {}
+
     record ForwardedAddress(
             String listener,
             String pool,
@@ -39,8 +62,17 @@ record ForwardingReport(List<ForwardedAddress> services) {
             @JsonPropertyDescription("How often a limit kept a flow or session from being recorded")
             long omitted,
 
+            @JsonPropertyDescription("Whether omitted rose in the last minute")
+            boolean omittedRecently,
+
             @JsonPropertyDescription("How often its table was restored")
             long restores,
+
+            @JsonPropertyDescription("Whether restores rose in the last minute")
+            boolean restoredRecently,
+
+            @JsonPropertyDescription("The endpoints that have had traffic")
+            List<ForwardedEndpoint> endpoints,
 
             @JsonPropertyDescription("An error of the last seconds; may be missing") @Nullable
             String failure) {
@@ -60,7 +92,10 @@ record ForwardingReport(List<ForwardedAddress> services) {
                     state.sessions(),
                     state.peers(),
                     state.omitted(),
+                    state.omittedRecently(),
                     state.restores(),
+                    state.restoredRecently(),
+                    state.endpoints(),
                     state.failure());
         }
     }

@@ -71,6 +71,7 @@ final class NatRules {
                 update @fresh { <key> timeout <eventTime> }
             }
             chain syn_<side> {
+                [tcp] tcp flags ack <endpoint> @connected
                 [tcp] ct mark & <established> == 0 accept
                 [tcp] tcp flags ack ct mark & <closed> != 0 ct mark set <endpoint>
                 [tcp] <first> <endpoint> != @keepers ct mark set ct mark | <stale> goto end_<side>

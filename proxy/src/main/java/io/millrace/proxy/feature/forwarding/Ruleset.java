@@ -36,6 +36,7 @@ final class Ruleset {
             set keepers { type mark; }
             set unusable { type mark; }
             set started { type mark; counter; }
+            set connected { type mark; counter; }
             set to_endpoint { type mark; counter; }
             set to_client { type mark; counter; }
             set fresh { <keyType>; <dynamic> }

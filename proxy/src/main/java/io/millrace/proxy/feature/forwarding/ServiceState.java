@@ -22,6 +22,9 @@ record ServiceState(
         FlowTracker.Census flows,
         int sessions,
         long omitted,
+        boolean omittedRecently,
         long restores,
+        boolean restoredRecently,
+        List<ForwardingReport.ForwardedEndpoint> endpoints,
         List<String> peers,
         @Nullable String failure) {}

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class Targets {
     private static final String TARGETS = "targets";
     private static final String ENDPOINTS = "endpoints";
-    private static final List<String> COUNTERS = List.of("started", "to_endpoint", "to_client");
+    private static final String STARTED = "started";
+
+    /** Read in this order, so that no handshake is seen before its start. The first two count packets. */
+    private static final List<String> COUNTERS = List.of("connected", STARTED, "to_endpoint", "to_client");
 
     /** Longer than the handshakes and closing connections last, which only the kernel knows. */
     private static final int UNUSED_SWEEPS = 180;
@@ -64,7 +67,7 @@ final class Targets {
             remember(new Target(
                     NftTable.number(element.key()), Flow.endpoint(Arrays.copyOf(element.data(), size), port)));
         }
-        table.add(COUNTERS.get(0), elements(Stream.of(Marks.DENIED, Marks.UNAVAILABLE)));
+        table.add(STARTED, elements(Stream.of(Marks.DENIED, Marks.UNAVAILABLE)));
         write(byMark.values());
         // Counting starts now, like that of the process's other metrics.
         count();
@@ -118,7 +121,7 @@ final class Targets {
             for (Element element : table.list(COUNTERS.get(counter))) {
                 int mark = NftTable.number(element.key());
                 long[] last = lastCounts.computeIfAbsent(mark, unused -> new long[COUNTERS.size()]);
-                long now = counter == 0 ? element.packets() : element.bytes();
+                long now = counter < 2 ? element.packets() : element.bytes();
                 if (now > last[counter]) {
                     added.computeIfAbsent(mark, unused -> new long[COUNTERS.size()])[counter] += now - last[counter];
                 }
@@ -129,12 +132,13 @@ final class Targets {
         added.forEach((mark, counts) -> {
             InetSocketAddress address = address(mark);
             if (address != null) {
-                endpoints.put(address, new Counts.Traffic(counts[0], counts[1], counts[2]));
+                endpoints.put(
+                        address, new Counts.Traffic(counts[1], counts[service.tcp() ? 0 : 1], counts[2], counts[3]));
             }
         });
-        long[] none = {0};
+        long[] none = {0, 0};
         return new Counts(
-                endpoints, added.getOrDefault(Marks.DENIED, none)[0], added.getOrDefault(Marks.UNAVAILABLE, none)[0]);
+                endpoints, added.getOrDefault(Marks.DENIED, none)[1], added.getOrDefault(Marks.UNAVAILABLE, none)[1]);
     }
 
     static List<Element> elements(Stream<Integer> marks) {

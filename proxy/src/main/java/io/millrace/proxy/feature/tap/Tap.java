@@ -50,7 +50,7 @@ final class Tap implements TapPoint.Observer, Feed {
         this.onEnd = onEnd;
         this.startNanos = clock.getAsLong();
         this.noticeNanos = startNanos;
-        queue.add(new TapEvent(description, null, null, null));
+        queue.add(new TapEvent(description, null, null, null, filter.note));
     }
 
     @Override
@@ -84,7 +84,7 @@ final class Tap implements TapPoint.Observer, Feed {
         if (queue.size() >= MAX_QUEUED) {
             dropped.increment();
         } else if (endReason == null) {
-            queue.add(new TapEvent(null, request, null, null));
+            queue.add(new TapEvent(null, request, null, null, null));
             if (++shown == filter.limit) {
                 endReason = "limit";
             }
@@ -109,7 +109,7 @@ final class Tap implements TapPoint.Observer, Feed {
         queue = new ArrayList<>();
         long lost = dropped.sum() - noticed;
         if (lost > 0 && (endReason != null || clock.getAsLong() - noticeNanos >= NOTICE_NANOS)) {
-            events.add(new TapEvent(null, null, lost, null));
+            events.add(new TapEvent(null, null, lost, null, null));
             noticed += lost;
             noticeNanos = clock.getAsLong();
         }
@@ -124,7 +124,7 @@ final class Tap implements TapPoint.Observer, Feed {
             endReason = first;
         }
         onEnd.accept(this, first);
-        return new TapEvent(null, null, null, first);
+        return new TapEvent(null, null, null, first, null);
     }
 
     synchronized TapStatusMember.RunningTap status() {

@@ -111,7 +111,7 @@ final class TapCommand extends Ctl.Subcommand implements Callable<Integer> {
                     shown++;
                     print(event.request(), out);
                 } else if (event.started() != null) {
-                    notice("tapping " + event.started());
+                    notice("tapping " + event.started() + (event.note() == null ? "" : "; " + event.note()));
                 } else if (event.dropped() != null) {
                     notice(event.dropped() + " matching requests dropped: over " + Tap.MAX_PER_SECOND
                             + " a second, or read too slowly");

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One event of a tap's stream. It has exactly one member. */
+/** One event of a tap's stream. It has exactly one member besides {@code note}. */
 @NullMarked
 record TapEvent(
         @JsonPropertyDescription("The filters and limits; missing after the first event") @Nullable
@@ -18,4 +18,9 @@ record TapEvent(
         Long dropped,
 
         @JsonPropertyDescription("limit, time, upgrade, stop or access; missing before the last event") @Nullable
-        String ended) {}
+        String ended,
+
+        @JsonPropertyDescription(
+                "Which clients the tap cannot see; may be missing, and always is after the first event")
+        @Nullable
+        String note) {}

@@ -11,6 +11,7 @@ import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.client.Harmless;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Networks;
@@ -40,12 +41,18 @@ final class TapFilter {
     final int limit;
     final boolean headers;
 
+    /** Which matching clients the tap cannot see. */
+    final @Nullable String note;
+
     private final TapRequest request;
     private final @Nullable Networks clients;
     private final BitSet statuses = new BitSet();
     private final List<String> outcomes;
 
-    TapFilter(TapRequest request, Config config) throws Problem {
+    TapFilter(TapRequest request, InForce active) throws Problem {
+        Config config = active.config();
+        note = active.forwardingNoteOrNull(listener -> passes(request.listener(), listener.name(), String::equals)
+                && passes(request.pool(), listener.pool(), String::equals));
         this.request = request;
         slowNanos = request.slowerThan() == null ? 0 : nanos("slower-than", request.slowerThan());
         durationNanos = nanos("duration", duration());

@@ -41,8 +41,8 @@ final class Taps implements FeaturePart {
         if (request == null) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "no filters (expected: a JSON object, at least {})");
         }
-        Tap tap = new Tap(
-                new TapFilter(request, node.active().config()), call.caller().toString(), NanoClock::now, this::remove);
+        Tap tap =
+                new Tap(new TapFilter(request, node.active()), call.caller().toString(), NanoClock::now, this::remove);
         add(tap);
         LOG.info("admin: tap started by {}: {}", call.caller(), tap.status().filter());
         // The first event promises that requests are seen, but a stalled worker must not hold up the admin API.

@@ -197,7 +197,8 @@ public final class Reporter {
                 listener.protocol(),
                 bound.addresses().stream().map(IpLiteral::textWithPort).toList(),
                 routes(bound.config()),
-                datagrams ? listener.flows() : listener.open(),
+                listener.clients(),
+                listener.forwards() ? Integer.valueOf(listener.forwardedOpen().intValue()) : null,
                 datagrams
                         ? listener.udpCounters().opened().sum()
                         : listener.accepted().sum(),
@@ -325,10 +326,11 @@ public final class Reporter {
                 member.availability(),
                 100 * member.share(),
                 member.warmPercent(),
-                member.inFlight(),
+                member.inFlight() + endpoint.forwarded().open().intValue(),
                 endpoint.exchanges().sum(),
-                endpoint.traffic().ok(),
-                endpoint.traffic().gatewayFailures(),
+                endpoint.ok(),
+                endpoint.traffic().gatewayFailures()
+                        + endpoint.forwarded().failed().sum(),
                 endpoint.traffic().appFailures(),
                 endpoint.tally().bytesIn(),
                 endpoint.tally().bytesOut(),

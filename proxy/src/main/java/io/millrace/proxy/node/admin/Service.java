@@ -50,6 +50,7 @@ public final class Service {
     private static final int MOST_EVENTS = 1000;
     private static final int USUAL_CONNECTIONS = 50;
     private static final int MOST_CONNECTIONS = 1000;
+    private static final String NOTE = "Says that clients which the kernel forwards are left out; may be missing";
 
     private final Node node;
     private final Scrapes scrapes;
@@ -84,10 +85,13 @@ public final class Service {
             @JsonPropertyDescription("Total count, including those not shown")
             int open,
 
-            List<ConnectionReport> connections) {}
+            List<ConnectionReport> connections,
+            @JsonPropertyDescription(NOTE) String note) {}
 
     /** Tables of sessions. */
-    public record Sessions(List<SessionsReport> tables) {}
+    public record Sessions(
+            List<SessionsReport> tables,
+            @JsonPropertyDescription(NOTE) String note) {}
 
     /** The session of one client. */
     public record ClientSession(
@@ -95,7 +99,9 @@ public final class Service {
             String client,
 
             @JsonPropertyDescription("The endpoint that the client is bound to; missing if there is none")
-            String endpoint) {}
+            String endpoint,
+
+            @JsonPropertyDescription(NOTE) String note) {}
 
     /** What holds above the configuration. */
     record Overrides(
@@ -202,7 +208,8 @@ public final class Service {
                         "/sessions",
                         "List the session tables",
                         Sessions.class,
-                        call -> Answer.json(new Sessions(reporter.sessions()))),
+                        call -> Answer.json(new Sessions(
+                                reporter.sessions(), node.inForce().forwardingNoteOrNull(listener -> true)))),
                 Route.get(
                                 "/sessions/{pool}",
                                 "Show which endpoint a client is bound to",
@@ -332,7 +339,10 @@ public final class Service {
     private Answer connections(Call call) throws Problem {
         ConnectionOrder order = call.word("by", ConnectionOrder.class, ConnectionOrder.AGE);
         int most = call.number("limit", USUAL_CONNECTIONS, MOST_CONNECTIONS);
-        return Answer.json(new Connections(node.admission().open(), reporter.connections(order, most)));
+        return Answer.json(new Connections(
+                node.admission().open(),
+                reporter.connections(order, most),
+                node.inForce().forwardingNoteOrNull(listener -> true)));
     }
 
     private Answer session(Call call) throws Problem {
@@ -341,7 +351,9 @@ public final class Service {
         try {
             Endpoint endpoint = node.endpointOrNull(pool, client);
             String name = endpoint == null ? null : endpoint.identity().hostAndPort();
-            return Answer.json(new ClientSession(pool.name(), client, name));
+            String note =
+                    node.inForce().forwardingNoteOrNull(listener -> pool.name().equals(listener.pool()));
+            return Answer.json(new ClientSession(pool.name(), client, name, note));
         } catch (IllegalArgumentException refused) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "client: " + refused.getMessage());
         }

@@ -67,7 +67,7 @@ final class EndpointMetrics {
         table.gauge(
                 "millrace.endpoint.in.flight",
                 "Active requests and connections at the endpoint",
-                endpoint -> endpoint.traffic().inFlight());
+                endpoint -> endpoint.inFlight());
         table.counter(
                 "millrace.endpoint.sent.bytes",
                 "Bytes sent to the endpoint; for HTTP, bodies only",

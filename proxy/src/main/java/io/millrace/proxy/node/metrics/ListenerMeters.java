@@ -64,7 +64,7 @@ final class ListenerMeters {
                 "Open client connections on the listener",
                 tags,
                 listener,
-                Listener::open);
+                Listener::clients);
         meters.counter(
                 "millrace.listener.connections.accepted", "Client connections accepted", tags, listener.accepted());
         meters.counter(
@@ -189,7 +189,7 @@ final class ListenerMeters {
     private static void addFlows(Registration meters, Listener listener) {
         Tags tags = Tags.of("listener", listener.name());
         UdpCounters udp = listener.udpCounters();
-        meters.gauge("millrace.udp.flows.open", "Open UDP flows", tags, listener, Listener::flows);
+        meters.gauge("millrace.udp.flows.open", "Open UDP flows", tags, listener, Listener::clients);
         meters.counter("millrace.udp.flows.opened", "UDP flows opened", tags, udp.opened());
         meters.counter(
                 "millrace.udp.flows.untold",

@@ -23,11 +23,15 @@ public final class OutcomeCounts {
     private final AtomicReference<Counter[]> counters = new AtomicReference<>(NONE);
 
     public void add(Cause cause) {
+        add(cause, 1);
+    }
+
+    public void add(Cause cause, long count) {
         while (true) {
             Counter[] known = counters();
             for (Counter counter : known) {
                 if (counter.cause().equals(cause)) {
-                    counter.count().increment();
+                    counter.count().add(count);
                     return;
                 }
             }

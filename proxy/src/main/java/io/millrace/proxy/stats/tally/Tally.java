@@ -63,6 +63,13 @@ public final class Tally {
         bytesOut += out;
     }
 
+    /** Adds bytes that passed no worker. */
+    public void forwarded(long in, long out) {
+        synchronized (GUARD) {
+            moved(in, out);
+        }
+    }
+
     /** Something took so long. */
     public void timed(Phase phase, long nanos, long nowNanos) {
         synchronized (GUARD) {

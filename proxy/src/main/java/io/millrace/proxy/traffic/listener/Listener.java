@@ -65,6 +65,8 @@ public final class Listener implements ConnectionOwner {
     private final Admission process;
     private final List<HttpWorker> httpWorkers;
     private final AtomicInteger open = new AtomicInteger();
+    private final LongAdder forwardedOpen = new LongAdder();
+    private final LongAdder forwardedAddresses = new LongAdder();
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder pauses = new LongAdder();
@@ -125,6 +127,25 @@ public final class Listener implements ConnectionOwner {
 
     public int open() {
         return open.get();
+    }
+
+    /** Open connections and UDP flows, including forwarded ones. */
+    public int clients() {
+        return open() + flows() + forwardedOpen.intValue();
+    }
+
+    /** Connections and UDP flows that the kernel forwards. No limit counts them. */
+    public LongAdder forwardedOpen() {
+        return forwardedOpen;
+    }
+
+    /** How many of its addresses the kernel forwards. */
+    public LongAdder forwardedAddresses() {
+        return forwardedAddresses;
+    }
+
+    public boolean forwards() {
+        return forwardedAddresses.sum() > 0;
     }
 
     public BandwidthGroup bandwidthGroupOrNull() {

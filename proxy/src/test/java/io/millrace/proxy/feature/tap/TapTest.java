@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.client.ReportReader;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.tap.Capture;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +32,9 @@ final class TapTest {
 
     private Tap tap(Map<String, Object> request) throws Problem {
         Tap tap = new Tap(
-                new TapFilter(ReportReader.MAPPER.convertValue(request, TapRequest.class), CONFIG),
+                new TapFilter(
+                        ReportReader.MAPPER.convertValue(request, TapRequest.class),
+                        new InForce(CONFIG, List.of(), List.of())),
                 "ann",
                 () -> nowNanos,
                 (ended, reason) -> {});
@@ -104,7 +108,7 @@ final class TapTest {
         }
         assertThat(tap.take())
                 .hasSize(Tap.MAX_QUEUED + 1)
-                .endsWith(new TapEvent(null, null, 600L - Tap.MAX_QUEUED, null));
+                .endsWith(new TapEvent(null, null, 600L - Tap.MAX_QUEUED, null, null));
         nowNanos += SECOND;
         assertThat(offer(tap, 1).take()).hasSize(1);
     }

@@ -27,7 +27,7 @@ final class LoadPeaks {
     private record Reading(long connections, long bytesIn, long bytesOut) {
         static Reading of(Endpoint endpoint) {
             Tally tally = endpoint.tally();
-            return new Reading(endpoint.traffic().inFlight(), tally.bytesIn(), tally.bytesOut());
+            return new Reading(endpoint.inFlight(), tally.bytesIn(), tally.bytesOut());
         }
 
         Reading plus(Reading other) {

@@ -34,7 +34,7 @@ public enum Drop {
     }
 
     /** The outcome of the flow that the datagram would have begun; null if only a datagram is lost. */
-    Cause causeOrNull() {
+    public Cause causeOrNull() {
         return cause;
     }
 }

@@ -26,7 +26,7 @@ function highest(...trends) {
 export function pictureOf(report, history) {
   history.begin(report.uptimeMillis);
   const orders = report.overrides.map(orderOf);
-  const listeners = report.listeners.map((listener) => listenerOf(listener, history));
+  const listeners = report.listeners.map((listener) => listenerOf(listener, report.forwarding?.services ?? [], history));
   const pools = report.pools.map((pool) => poolOf(pool, listeners, orders, history));
   const queries = report.gtm && history.note('gtm', report.gtm.queries, 0).rate;
   const cache = report.cache && cacheOf(report.cache, history);
@@ -130,13 +130,13 @@ function unservedOfAll(listeners) {
 function totalsOf(listeners, node) {
   return {
     rate: listeners.some((listener) => listener.rate === null) ? null : sum(listeners, (listener) => listener.rate),
-    open: node.connections,
+    open: node.connections + sum(listeners, ({forwarded}) => forwarded),
     failed: unservedOfAll(listeners),
     high: most(listeners, ({high}) => high),
   };
 }
 
-function listenerOf(listener, history) {
+function listenerOf(listener, services, history) {
   const high = listener.latency?.p99Millis;
   const http = listener.protocol.startsWith('http');
   const noted = history.note(`listener ${listener.name}`, http ? listener.exchanges : listener.accepted, 0, high);
@@ -146,6 +146,8 @@ function listenerOf(listener, history) {
     addresses: listener.addresses,
     pools: [...new Set(listener.routes.flatMap((route) => route.pools))],
     open: listener.open,
+    forwarded: listener.forwarded ?? 0,
+    mode: services.find((service) => service.listener === listener.name && service.active && !service.retired)?.mode,
     half: listener.latency?.p50Millis,
     high,
     ...noted,

@@ -64,13 +64,15 @@ export class TapDialog {
 
   async read(response) {
     let dropped = 0;
+    let note = '';
     for await (const {data} of eventsOf(response.body)) {
       dropped += data.dropped ?? 0;
+      note = data.note ? ` Note: ${data.note}.` : note;
       if (data.request) {
         this.list.append(entry(data.request));
       }
       const state = data.ended ? `Ended: ${ENDINGS[data.ended] ?? data.ended}.` : 'Showing matching requests for one minute, at most 100.';
-      say(this.state, dropped ? `${state} ${dropped} more came too fast to show.` : state);
+      say(this.state, (dropped ? `${state} ${dropped} more came too fast to show.` : state) + note);
       if (data.ended) {
         return;
       }
