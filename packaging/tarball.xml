@@ -58,6 +58,8 @@
         <include>examples/errors/*</include>
         <include>examples/kubernetes/*</include>
         <include>examples/site/assets/*</include>
+        <include>examples/two-tiers/*.yaml</include>
+        <include>examples/two-tiers/*.conf</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -81,16 +81,31 @@ final class Lan implements AutoCloseable {
         onSwitch("ip", "link", "add", "bridge", "type", "bridge");
         onSwitch("ip", "link", "set", "bridge", "up");
         for (int host = 1; host <= hosts; host++) {
-            String cable = "host" + host;
-            run("ip", "netns", "add", name + host);
-            onSwitch("ip", "link", "add", cable, "type", "veth", "peer", "name", "eth0", "netns", name + host);
-            onSwitch("ip", "link", "set", cable, "master", "bridge", "up");
-            run("ip", "-n", name + host, "link", "set", "eth0", "gso_max_segs", "1", "up");
-            run("ip", "-n", name + host, "link", "set", "lo", "up");
-            run("ip", "-n", name + host, "address", "add", address(host) + "/24", "dev", "eth0");
+            addHost(host);
         }
         onSwitch("nft", "add table bridge lan");
         onSwitch("nft", "add chain bridge lan pass { type filter hook forward priority 0; }");
+    }
+
+    private void addHost(int host) {
+        String cable = "host" + host;
+        run("ip", "netns", "add", name + host);
+        onSwitch("ip", "link", "add", cable, "type", "veth", "peer", "name", "eth0", "netns", name + host);
+        onSwitch("ip", "link", "set", cable, "master", "bridge", "up");
+        run("ip", "-n", name + host, "link", "set", "eth0", "gso_max_segs", "1", "up");
+        run("ip", "-n", name + host, "link", "set", "lo", "up");
+        run("ip", "-n", name + host, "address", "add", address(host) + "/24", "dev", "eth0");
+    }
+
+    /** Ends a host's processes and drops its kernel state, as a power cut does. It sends no last packet, and stays detached. */
+    void powerCycle(int host) {
+        String mac = run("ip", "netns", "exec", name + host, "cat", "/sys/class/net/eth0/address")
+                .trim();
+        onSwitch("ip", "link", "delete", "host" + host);
+        takeAway(name + host);
+        addHost(host);
+        detach(host);
+        run("ip", "-n", name + host, "link", "set", "eth0", "address", mac);
     }
 
     String address(int host) {

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ class LabSite implements AutoCloseable {
               detection: %4$s
             """;
 
-    private static final String ADMIN = "http://127.0.0.1:9900";
+    static final String ADMIN = "http://127.0.0.1:9900";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final LabCluster cluster;
@@ -58,10 +59,24 @@ class LabSite implements AutoCloseable {
 
     /** Writes a node's certificate and its file, which ends with {@code sections}. */
     void configure(int host, String detection, String sections) throws IOException {
-        String name = "node-" + host;
-        cluster.authority().write(name, file(name + ".pem"), file(name + ".key"), file("ca.pem"));
+        writeCertificate("node-" + host);
         String peers = members.stream().map(peer -> address(peer) + ":7946").collect(Collectors.joining(", "));
         Files.writeString(config(host), NODE.formatted(host, address(host), peers, detection) + sections);
+    }
+
+    /** Writes NAME.pem, NAME.key and ca.pem, unless they exist. */
+    void writeCertificate(String name) throws IOException {
+        Path key = file(name + ".key");
+        if (!Files.exists(key)) {
+            cluster.authority().write(name, file(name + ".pem"), key, file("ca.pem"));
+            Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    /** Writes the output of {@code millrace ha PROGRAM} for a node into a file. */
+    Path generate(String program, int host) throws IOException {
+        return Files.writeString(
+                file(program + "-" + host + ".conf"), output(host, millrace("ha", program, config(host))));
     }
 
     String address(int host) {

@@ -3,8 +3,6 @@ package io.millrace.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -85,12 +83,6 @@ final class VirtualAddressSite extends LabSite {
 
     DatabasePools databases() {
         return databases;
-    }
-
-    /** Writes the output of {@code millrace ha PROGRAM} for a node into a file. */
-    Path generate(String program, int host) throws IOException {
-        return Files.writeString(
-                file(program + "-" + host + ".conf"), output(host, millrace("ha", program, config(host))));
     }
 
     /**

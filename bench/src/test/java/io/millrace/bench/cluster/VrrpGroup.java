@@ -5,6 +5,7 @@ import static io.millrace.bench.cluster.VirtualAddressSite.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -26,20 +27,23 @@ final class VrrpGroup {
 
     /** Starts Keepalived, the nodes and the load. Node 1 is the first holder. */
     void start(IntConsumer startNode) throws IOException {
-        startKeepalived(1);
+        startKeepalived(site, 1);
         site.awaitLog(1, "keepalived", "VRRP_Script(millrace_ready) failed");
         assertThat(holders()).as("holders while no node runs").isEmpty();
         NODES.forEach(startNode::accept);
         NODES.forEach(site::awaitReady);
         awaitOneHolder();
-        startKeepalived(2);
-        startKeepalived(3);
+        startKeepalived(site, 2);
+        startKeepalived(site, 3);
         site.awaitLog(2, "keepalived", "Entering BACKUP STATE");
         site.awaitLog(3, "keepalived", "Entering BACKUP STATE");
         site.awaitAllServed("VRRP start", System.nanoTime(), LONG_SILENCE);
     }
 
-    private void startKeepalived(int host) throws IOException {
+    static void startKeepalived(LabSite site, int host) throws IOException {
+        // Left by a power cut.
+        Files.deleteIfExists(site.file("keepalived-" + host + ".pid"));
+        Files.deleteIfExists(site.file("vrrp-" + host + ".pid"));
         site.start(
                 host,
                 "keepalived",
