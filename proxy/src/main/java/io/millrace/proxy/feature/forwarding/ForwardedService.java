@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.forwarding;
 
+import io.millrace.healthcheck.pool.Routing;
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.control.report.InForce;
@@ -56,6 +57,9 @@ final class ForwardedService {
 
     /** DOWN endpoints whose flows this node has closed. */
     private final Set<InetSocketAddress> closedOnDown = new HashSet<>();
+
+    /** {@link #closedOnDown} as of the last exchange with the peers. */
+    private volatile Set<InetSocketAddress> closedAtExchange = Set.of();
 
     private Binding binding;
     private Policy policy;
@@ -212,6 +216,22 @@ final class ForwardedService {
             // The fault may have been this node's own. Peers that saw no failure still have the flows.
             epoch = Seeds.next();
         }
+    }
+
+    void onExchanged() {
+        closedAtExchange = Set.copyOf(closedOnDown);
+    }
+
+    /** Whether an endpoint is back, and the peers have not been asked for its closed flows yet. Threading: any. */
+    boolean missesClosedFlows() {
+        Pool current = pool.get();
+        Routing routing = current == null ? null : current.decisionOrNull();
+        return current != null
+                && routing != null
+                && !routing.down().stream()
+                        .mapToObj(index -> current.endpoints().get(index).address())
+                        .toList()
+                        .containsAll(closedAtExchange);
     }
 
     /** Applies timeouts and repairs the kernel's entries. Called once a second. */

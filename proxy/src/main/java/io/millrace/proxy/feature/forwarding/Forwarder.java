@@ -132,7 +132,9 @@ final class Forwarder {
 
     /** Whether this node has the flows of the peers that it can reach. */
     boolean caughtUp() {
-        return caughtUp && hadPeers == cluster.caughtUp();
+        return services.values().stream().noneMatch(ForwardedService::missesClosedFlows)
+                && caughtUp
+                && hadPeers == cluster.caughtUp();
     }
 
     /** Leaves the tables of the active configuration in the kernel. */
@@ -237,6 +239,7 @@ final class Forwarder {
         }
         caughtUp = ready && now() >= reportsDueMillis && exchange.caughtUp();
         hadPeers = hasPeers;
+        services.values().forEach(ForwardedService::onExchanged);
     }
 
     private void reconcile() {
