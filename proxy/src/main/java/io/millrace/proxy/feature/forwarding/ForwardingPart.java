@@ -40,7 +40,9 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     /** Whether the node has started with services, and has not been ready yet. */
     private volatile boolean joining;
 
-    private volatile long joinByMillis;
+    /** Counts from the installation of the rules, because copying cannot begin earlier. */
+    private volatile long joinByMillis = Long.MAX_VALUE;
+
     private boolean active;
 
     ForwardingPart(NodeContext node) {
@@ -82,9 +84,6 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
 
     @Override
     public void onStarted() {
-        ClusterConfig cluster = node.active().config().cluster();
-        joinByMillis =
-                Forwarder.now() + (cluster == null ? 0 : cluster.readyWithin().toMillis());
         joining = !wanted.isEmpty() && !node.inheritance().waiting();
         node.inheritance().onceReleased(this::activate);
     }
@@ -121,7 +120,10 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
         if (forwarder == null || !forwarder.installed()) {
             return "forwarding: the rules are not in the kernel yet";
         }
-        if (node.decisions().inCluster() && !forwarder.caughtUp()) {
+        ClusterConfig cluster = node.active().config().cluster();
+        if (cluster != null && node.decisions().inCluster() && !forwarder.caughtUp()) {
+            joinByMillis = Math.min(
+                    joinByMillis, Forwarder.now() + cluster.readyWithin().toMillis());
             if (Forwarder.now() < joinByMillis) {
                 return "forwarding: copying the flows of the other nodes";
             }
