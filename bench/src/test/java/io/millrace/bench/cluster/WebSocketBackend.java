@@ -48,7 +48,6 @@ final class WebSocketBackend extends SimpleChannelInboundHandler<TextWebSocketFr
     @Override
     protected void channelRead0(ChannelHandlerContext context, TextWebSocketFrame frame) {
         String proxy = ((InetSocketAddress) context.channel().remoteAddress()).getHostString();
-        context.writeAndFlush(
-                new TextWebSocketFrame(frame.text() + " " + client + " via " + proxy), context.voidPromise());
+        var unused = context.writeAndFlush(new TextWebSocketFrame(frame.text() + " " + client + " via " + proxy));
     }
 }
