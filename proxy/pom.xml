@@ -663,6 +663,20 @@
                     </data>
                     <data>
                       <type>file</type>
+                      <src>${packages.source}/deb/forwarding.conf</src>
+                      <dst>/usr/share/millrace/forwarding.conf</dst>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${packages.source}/deb/enable-forwarding</src>
+                      <dst>/usr/share/millrace/enable-forwarding</dst>
+                      <mapper>
+                        <type>perm</type>
+                        <filemode>755</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
                       <src>${packages.source}/deb/stop-service</src>
                       <dst>/usr/share/millrace/stop-service</dst>
                       <mapper>

@@ -58,6 +58,9 @@ final class CheckCommand implements Callable<Integer> {
             for (ListenerConfig listener : explain.listeners(config.listeners())) {
                 List<String> lines = RouteExplanation.of(listener, config.pools(), explain.head(), explain.client());
                 spec.commandLine().getOut().println("\n" + String.join("\n", lines));
+                Extensions.of(Feature.class)
+                        .forEach(feature -> feature.explain(config, listener)
+                                .forEach(spec.commandLine().getOut()::println));
             }
             return ExitCode.FINE;
         } catch (IllegalArgumentException misused) {

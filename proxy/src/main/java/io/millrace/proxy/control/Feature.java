@@ -1,6 +1,7 @@
 package io.millrace.proxy.control;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.schema.FeatureSpec;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.client.Drainable;
@@ -24,6 +25,11 @@ public interface Feature extends FeatureSpec {
 
     /** What {@code millrace check} counts for it, such as "address pools 2". */
     default List<String> summary(Config config) {
+        return List.of();
+    }
+
+    /** What {@code check --explain} adds to the lines of a listener. */
+    default List<String> explain(Config config, ListenerConfig listener) {
         return List.of();
     }
 

@@ -49,6 +49,16 @@ public final class Values {
         return (Located<T>) byName.get(key.name());
     }
 
+    /** What the file says at a path such as {@code udp.responses}; null when it says nothing. */
+    public Located<?> at(String path) {
+        String[] names = path.split("\\.", 2);
+        Located<?> first = byName.get(names[0]);
+        if (first == null || names.length == 1) {
+            return first;
+        }
+        return first.value() instanceof Values section ? section.at(names[1]) : null;
+    }
+
     /** A copy in which {@code key} has {@code value}. */
     public <T> Values with(Key<T> key, Located<T> value) {
         Map<String, Located<?>> copy = new HashMap<>(byName);

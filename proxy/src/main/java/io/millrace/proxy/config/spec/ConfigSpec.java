@@ -118,11 +118,19 @@ public final class ConfigSpec {
     /** False only for listeners that all respond by themselves. */
     private static boolean needsPools(Values root) {
         List<Located<Values>> listeners = CrossChecks.present(root.items(LISTENERS));
-        Stream<Located<String>> ofRoutes = listeners.stream()
-                .flatMap(listener -> CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)).stream())
-                .flatMap(route -> PolicySpec.routePools(route.value()));
-        Stream<Located<String>> own = listeners.stream().map(Located::value).flatMap(PolicySpec::listenerPools);
-        return listeners.isEmpty() || Stream.concat(own, ofRoutes).findAny().isPresent();
+        return listeners.isEmpty()
+                || listeners.stream()
+                        .flatMap(listener -> poolsOf(listener.value()))
+                        .findAny()
+                        .isPresent();
+    }
+
+    /** The pools that a listener and its routes name. */
+    public static Stream<Located<String>> poolsOf(Values listener) {
+        return Stream.concat(
+                PolicySpec.listenerPools(listener),
+                CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
+                        .flatMap(route -> PolicySpec.routePools(route.value())));
     }
 
     /** Whether the node has a state directory, from the file or from its environment. */

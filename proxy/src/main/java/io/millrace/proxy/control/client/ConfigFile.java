@@ -13,7 +13,7 @@ public final class ConfigFile {
     private ConfigFile() {}
 
     /** The configuration in {@code file}; null when it has problems, which are then on {@code err}. */
-    static ConfigReader.Valid readOrNull(Path file, PrintWriter err) {
+    public static ConfigReader.Valid readOrNull(Path file, PrintWriter err) {
         return validOrNull(ConfigReader.readFile(file), err);
     }
 

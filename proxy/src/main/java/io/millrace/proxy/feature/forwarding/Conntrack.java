@@ -1,10 +1,14 @@
 package io.millrace.proxy.feature.forwarding;
 
+import io.millrace.proxy.config.value.IpLiteral;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -63,6 +67,31 @@ final class Conntrack {
         this.vip = service.address().getAddress().getAddress();
         this.protocol = service.tcp() ? 6 : 17;
         this.source = service.ipv4() ? 1 : 3;
+    }
+
+    /** The services that have entries. These remain when a firewall removes their table. */
+    static Set<Service> services(Netlink netlink) throws IOException {
+        Set<Service> found = new HashSet<>();
+        netlink.call(
+                out -> out.message(GET, NetlinkRequest.DUMP, 0, 0)
+                        .number(MARK, 4, Marks.SIGNATURE)
+                        .number(MARK_MASK, 4, Marks.SIGNATURE_MASK),
+                entry -> {
+                    Attributes addresses = entry.get(ORIGINAL).get(ADDRESSES);
+                    Attributes ports = entry.get(ORIGINAL).get(TRANSPORT);
+                    byte[] ipv4 = addresses.get(2).bytes();
+                    found.add(new Service(
+                            Mode.NAT,
+                            ports.get(PROTOCOL).number() == 6,
+                            new InetSocketAddress(
+                                    IpLiteral.ofBytes(
+                                            ipv4.length > 0
+                                                    ? ipv4
+                                                    : addresses.get(4).bytes()),
+                                    (int) ports.get(DESTINATION_PORT).number())));
+                    return found.size() < 10_000;
+                });
+        return found;
     }
 
     List<Entry> list(Predicate<Entry> wanted, int limit) throws IOException {

@@ -4,6 +4,7 @@ import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
@@ -44,6 +45,9 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     private volatile long joinByMillis = Long.MAX_VALUE;
 
     private boolean active;
+    private final Leftovers leftovers = new Leftovers();
+    private List<ListenerConfig> listeners = List.of();
+    private volatile @Nullable HostWatch hostWatch;
 
     ForwardingPart(NodeContext node) {
         this.node = node;
@@ -56,6 +60,13 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
 
     @Override
     public Prepared<Void> prepare(Config next) throws ConfigChangeException {
+        if (wanted.isEmpty() && next.find(ForwardingConfig.class) != null) {
+            try (Netlink netlink = new Netlink()) {
+                HostRequirements.require(netlink);
+            } catch (IOException e) {
+                throw new ConfigChangeException(e.getMessage());
+            }
+        }
         for (Binding binding : ForwardingConfig.bindings(next)) {
             Forwarder.Wanted before = wanted.get(binding.service());
             try {
@@ -77,6 +88,7 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
                         binding.service(),
                         new Forwarder.Wanted(binding, pools.named(binding.pool().name()))));
         wanted = next;
+        listeners = config.listeners();
         if (forwarder != null) {
             forwarder.follow(next);
         }
@@ -85,7 +97,12 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     @Override
     public void onStarted() {
         joining = !wanted.isEmpty() && !node.inheritance().waiting();
+        findLeftovers();
         node.inheritance().onceReleased(this::activate);
+    }
+
+    private synchronized void findLeftovers() {
+        leftovers.find(listeners, owner(), node.inheritance().sockets());
     }
 
     private synchronized void activate() {
@@ -94,6 +111,11 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     }
 
     private synchronized void apply() {
+        if (active) {
+            findLeftovers();
+            leftovers.remove(listeners, wanted.keySet());
+        }
+        watchHost();
         if (active && forwarder == null && !wanted.isEmpty()) {
             forwarder = new Forwarder(node, owner());
             forwarder.follow(wanted);
@@ -103,9 +125,20 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
         }
     }
 
+    private void watchHost() {
+        boolean needed = active && !wanted.isEmpty();
+        if (needed && hostWatch == null) {
+            hostWatch = new HostWatch(() -> wanted.values());
+        } else if (!needed && hostWatch != null) {
+            hostWatch.close();
+            hostWatch = null;
+        }
+    }
+
     /** What on this host keeps forwarding from working. Threading: any thread. */
     List<ProblemReport> hostProblems() {
-        return List.of();
+        HostWatch watch = hostWatch;
+        return watch == null ? List.of() : watch.problems();
     }
 
     List<ServiceState> states() {
@@ -193,6 +226,7 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     @Override
     public synchronized void close() {
         active = false;
+        watchHost();
         if (forwarder != null) {
             forwarder.close();
         }

@@ -23,11 +23,15 @@ final class ForwardingSpec {
 
     private ForwardingSpec() {}
 
+    static boolean forwards(Values listener) {
+        return listener.of(KEY) != null && listener.of(KEY) != Mode.RELAY;
+    }
+
     static @Nullable ForwardingConfig build(Values root) {
         Map<Service, String> listeners = new LinkedHashMap<>();
         for (Located<Values> item : root.items(ConfigSpec.LISTENERS)) {
             Values listener = item.value();
-            if (listener.of(KEY) != Mode.RELAY) {
+            if (forwards(listener)) {
                 boolean tcp = listener.of(ListenerSpec.PROTOCOL) == Protocol.TCP;
                 listener.items(ListenerSpec.BIND)
                         .forEach(bind -> listeners.put(

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.forwarding;
 
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** How a tcp or udp listener passes traffic to its endpoints. */
@@ -10,5 +11,9 @@ enum Mode {
     /** The kernel rewrites both addresses, so replies return through the node. */
     NAT,
     /** The kernel passes packets on unchanged, and the endpoint replies to the client. */
-    DIRECT
+    DIRECT;
+
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 }

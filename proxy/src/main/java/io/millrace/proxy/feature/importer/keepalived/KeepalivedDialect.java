@@ -54,10 +54,11 @@ public final class KeepalivedDialect implements Dialect {
         List<Directive> groups = directives.stream()
                 .filter(directive -> directive.name().equals("virtual_server_group"))
                 .toList();
+        List<Directive> forwarded = new ArrayList<>();
         for (Directive directive : directives) {
             switch (directive.name()) {
                 case "vrrp_instance" -> instances.add(directive);
-                case "virtual_server" -> VirtualServer.translate(directive, groups, out);
+                case "virtual_server" -> VirtualServer.translate(directive, groups, forwarded, out);
                 case "virtual_server_group" -> out.ignored(directive);
                 case "global_defs" -> globals(directive, out);
                 case "vrrp_script", "vrrp_track_process", "vrrp_track_file", "track_file" -> {

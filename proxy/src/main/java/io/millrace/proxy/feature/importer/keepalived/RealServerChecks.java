@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the checkers of a virtual server's real servers into the one health check of its pool. */
 @NullMarked
@@ -30,17 +32,22 @@ final class RealServerChecks {
     private final Mapping pool;
     private final Translation out;
 
-    private RealServerChecks(Mapping pool, Translation out) {
+    /** The port of all endpoints; null if each has that of its real server. */
+    private final @Nullable String virtualPort;
+
+    private RealServerChecks(@Nullable String virtualPort, Mapping pool, Translation out) {
+        this.virtualPort = virtualPort;
         this.pool = pool;
         this.out = out;
     }
 
-    static void translate(Directive server, KeepalivedBlock block, Mapping pool, Translation out) {
+    static void translate(
+            Directive server, KeepalivedBlock block, @Nullable String virtualPort, Mapping pool, Translation out) {
         Timers timers = new Timers(Duration.ofMinutes(1), Duration.ofSeconds(5), Duration.ofSeconds(1), 1).in(block);
         String host = block.word("", "virtualhost");
         List<Directive> unchecked = new ArrayList<>();
         for (Directive real : server.children("real_server")) {
-            if (!new RealServerChecks(pool, out).add(real, timers, host)) {
+            if (!new RealServerChecks(virtualPort, pool, out).add(real, timers, host)) {
                 unchecked.add(real);
             }
         }
@@ -90,7 +97,13 @@ final class RealServerChecks {
         Timers timers = inherited.in(block);
         block.ignore("warmup|alpha|bind_port|log_all_failures|http_protocol|fast_recovery|enable_sni");
         return check.put("address", address.equals(real.arg(0)) ? null : address)
-                .put("port", port == 0 || real.arg(1).equals(Integer.toString(port)) ? null : port)
+                .put(
+                        "port",
+                        port == 0
+                                        || Objects.requireNonNullElse(virtualPort, real.arg(1))
+                                                .equals(Integer.toString(port))
+                                ? null
+                                : port)
                 .put("source", source == null ? null : source.arg(0))
                 .put("interval", timers.interval())
                 .put("timeout", timers.timeout())

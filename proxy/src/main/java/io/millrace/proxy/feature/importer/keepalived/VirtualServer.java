@@ -1,14 +1,20 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.feature.forwarding.ForwardingFeature;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Translates one LVS {@code virtual_server} into a listener and its pool. */
 @NullMarked
@@ -24,8 +30,8 @@ final class VirtualServer {
         this.block = new KeepalivedBlock(server, out);
     }
 
-    /** Translates it; {@code groups} are the file's {@code virtual_server_group} blocks. */
-    static void translate(Directive server, List<Directive> groups, Translation out) {
+    /** Translates it; {@code groups} are the file's {@code virtual_server_group} blocks. It adds its addresses to {@code forwarded} if the kernel serves them. */
+    static void translate(Directive server, List<Directive> groups, List<Directive> forwarded, Translation out) {
         List<Directive> addresses = server.arg(0).equals("group")
                 ? groups.stream()
                         .filter(group -> group.arg(0).equals(server.arg(1)))
@@ -41,11 +47,52 @@ final class VirtualServer {
             out.refused(server, "it has no real_server; add one, or delete it");
         } else {
             addresses.forEach(out::translated);
-            new VirtualServer(server, out).add(addresses);
+            VirtualServer virtual = new VirtualServer(server, out);
+            // Without NAT, each port of a group leads to the same port of the real servers.
+            addresses.stream()
+                    .collect(Collectors.groupingBy(
+                            each -> virtual.isKind("NAT") ? "" : each.arg(1), LinkedHashMap::new, Collectors.toList()))
+                    .values()
+                    .forEach(samePort -> virtual.add(samePort, forwarded));
         }
     }
 
-    private void add(List<Directive> addresses) {
+    private boolean isKind(String kind) {
+        return block.word("NAT", "lb_kind", "lvs_method").equalsIgnoreCase(kind);
+    }
+
+    /** Why direct routing has to become a relay; null if it need not. A limit is a guard, so it is never dropped. */
+    private @Nullable String obstacleToDirect(List<Directive> addresses, int forwarded) {
+        List<Directive> reals = server.children("real_server");
+        if (forwarded + addresses.size() > ForwardingFeature.MAX_ADDRESSES) {
+            return "takes at most " + ForwardingFeature.MAX_ADDRESSES + " addresses";
+        }
+        if (!reals.stream().allMatch(real -> reachesDirectly(addresses, real))) {
+            return "needs routable addresses of one IP version, and real servers on other hosts";
+        }
+        return reals.stream()
+                        .flatMap(real -> real.children("uthreshold").stream())
+                        .allMatch(limit -> limit.arg(0).equals("0"))
+                ? null
+                : "cannot enforce uthreshold (delete that and import again)";
+    }
+
+    private static boolean reachesDirectly(List<Directive> addresses, Directive real) {
+        InetAddress to = routable(real);
+        return to != null
+                && addresses.stream()
+                        .map(VirtualServer::routable)
+                        .allMatch(from -> from != null && from.getClass() == to.getClass() && !from.equals(to));
+    }
+
+    private static @Nullable InetAddress routable(Directive directive) {
+        InetAddress ip = IpLiteral.parseOrNull(directive.arg(0));
+        return ip != null && ForwardingFeature.canForward(ip) ? ip : null;
+    }
+
+    private void add(List<Directive> addresses, List<Directive> forwarded) {
+        String obstacle = isKind("DR") ? obstacleToDirect(addresses, forwarded.size()) : null;
+        boolean isDirect = isKind("DR") && obstacle == null;
         String protocol = block.word("tcp", "protocol").toLowerCase(Locale.ROOT);
         String port = addresses.get(0).arg(1);
         String name = server.arg(0).equals("group") ? server.arg(1) : protocol + "-" + server.arg(0) + "-" + port;
@@ -57,23 +104,35 @@ final class VirtualServer {
                                 .map(each -> join(each.arg(0), each.arg(1)))
                                 .toList()))
                 .put("protocol", protocol)
+                .put("forwarding", isDirect ? "direct" : null)
                 .put("pool", Translation.nameOf(pool));
         if (protocol.equals("udp")) {
             listener.child("udp").put("idle-timeout", Duration.ofMinutes(5));
-            listener.child("udp").put("requests", block.last("ops") == null ? null : 1);
+            listener.child("udp").put("requests", block.last("ops") == null || isDirect ? null : 1);
         }
-        balance(pool);
-        boolean isNat = block.word("NAT", "lb_kind", "lvs_method").equalsIgnoreCase("NAT");
+        balance(pool, isDirect);
+        boolean isNat = isKind("NAT");
         pool.put("transparent", isNat ? true : null);
-        out.differs(
-                server,
-                pool,
-                isNat
-                        ? "backends see the client's address only with the routing rules for transparent pools"
-                        : "Millrace is a proxy: backends see the node's address, must listen on their own, and reply"
-                                + " through the node");
+        if (isDirect) {
+            forwarded.addAll(addresses);
+            out.differs(
+                    server,
+                    listener,
+                    "the node needs nftables and CAP_NET_ADMIN (Debian: /usr/share/millrace/enable-forwarding),"
+                            + " and a cluster to copy connections; real servers keep the virtual address and their ARP settings");
+            block.differ("ops", listener, "the datagrams from one client port stay with one endpoint");
+        } else {
+            out.differs(
+                    server,
+                    pool,
+                    isNat
+                            ? "backends see the client's address only with the routing rules for transparent pools"
+                            : "Millrace is a proxy: backends see the node's address, must listen on their own, and reply"
+                                    + " through the node"
+                                    + (obstacle == null ? "" : "; forwarding: direct " + obstacle));
+        }
         persistence(pool);
-        RealServerChecks.translate(server, block, pool, out);
+        RealServerChecks.translate(server, block, isNat ? null : port, pool, out);
         Mapping failover = pool.put("ejection", "off").child("failover").put("slow-start", Duration.ZERO);
         int quorum = block.number(1, 1, 20_000, "quorum");
         failover.put("min-available", quorum == 1 ? null : quorum);
@@ -81,7 +140,12 @@ final class VirtualServer {
             block.differ("quorum", pool, "min-available counts endpoints, not their weights");
         }
         limits(pool, protocol);
-        endpoints(pool, failover, isNat, port);
+        Directive sorry = block.last("sorry_server");
+        if (sorry != null && isDirect && !reachesDirectly(addresses, sorry)) {
+            out.refused(sorry, "forwarding: direct cannot reach it; add a backup zone with a server on another host");
+            sorry = null;
+        }
+        endpoints(pool, failover, sorry, isNat, port);
         block.ignore(
                 "omega|ha_suspend|ip_family|nat_mask|net_mask|warmup|sorry_server_inhibit|sorry_server_lvs_method");
         block.differ("alpha|hysteresis|inhibit_on_failure", pool, "Millrace's own health rules apply");
@@ -89,7 +153,7 @@ final class VirtualServer {
         block.refuseGuard("quorum_up|quorum_down", "Millrace runs no scripts; use an alarm's webhook");
     }
 
-    private void balance(Mapping pool) {
+    private void balance(Mapping pool, boolean isDirect) {
         String scheduler = block.word("wlc", "lb_algo", "lvs_sched");
         switch (scheduler) {
             case "rr", "wrr" -> pool.put("balance", "round-robin");
@@ -99,6 +163,13 @@ final class VirtualServer {
                 pool.put("balance", scheduler.matches("fo|ovf") ? "first-available" : "least-connections");
                 block.differ("lb_algo|lvs_sched", pool, "replaced by the nearest algorithm");
             }
+        }
+        if (isDirect && !scheduler.matches("sh|mh|fo|ovf")) {
+            pool.put("balance", "round-robin");
+            out.differs(
+                    Objects.requireNonNullElse(block.last("lb_algo", "lvs_sched"), server),
+                    pool,
+                    "a weighted hash of the client's address and port replaces the scheduler");
         }
         block.differ("[sm]h-port|[sm]h-fallback|flag-[123]", pool, "the hash is on the address, with fallback");
     }
@@ -133,7 +204,8 @@ final class VirtualServer {
         }
     }
 
-    private void endpoints(Mapping pool, Mapping failover, boolean isNat, String virtualPort) {
+    private void endpoints(
+            Mapping pool, Mapping failover, @Nullable Directive sorry, boolean isNat, String virtualPort) {
         // Of these schedulers, only a weight of 0 has an effect.
         boolean isWeighted = !block.word("wlc", "lb_algo", "lvs_sched").matches("rr|lc");
         Map<String, Object> endpoints = new LinkedHashMap<>();
@@ -149,7 +221,6 @@ final class VirtualServer {
             settings.differ("smtp_alert", pool, VrrpInstances.NO_MAIL);
             settings.refuseGuard("notify_.*", "Millrace runs no scripts; use an alarm's webhook");
         }
-        Directive sorry = block.last("sorry_server");
         if (sorry == null) {
             pool.put("endpoints", List.copyOf(endpoints.values()));
             return;

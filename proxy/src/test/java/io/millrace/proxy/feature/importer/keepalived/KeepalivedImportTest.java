@@ -11,6 +11,8 @@ import io.millrace.proxy.feature.importer.core.Outcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,8 +120,48 @@ final class KeepalivedImportTest {
         assertThat(result.yaml())
                 .contains("bind: '192.0.2.10:80', protocol: tcp", "balance: round-robin", "on: source, idle: 50s")
                 .contains("path: /up", "expect-status: 200", "interval: 6s", "timeout: 3s", "fall: 3")
-                .contains("{address: '10.0.0.1:80', weight: 3}", "role: backup", "backends see the node's address")
+                .contains("{address: '10.0.0.1:80', weight: 3}", "role: backup", "forwarding: direct", "CAP_NET_ADMIN")
                 .doesNotContain("transparent");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            192.0.2.10 ; delay_loop 5 ; 10.0.0.1 80 { ; true ; replaces the scheduler
+            192.0.2.10 ; lb_algo wlc ; 10.0.0.1 80 { uthreshold 0 ; true ; balance: round-robin
+            192.0.2.10 ; lb_algo sed ; 10.0.0.1 80 { ; true ; balance: round-robin
+            192.0.2.10 ; lb_algo mh ; 10.0.0.1 80 { ; true ; balance: maglev
+            192.0.2.10 ; lb_algo fo ; 10.0.0.1 80 { ; true ; balance: first-available
+            2001:db8::10 ; protocol UDP|ops|persistence_timeout ; 2001:db8::1 53 { ; true ; stay with one endpoint
+            192.0.2.10 ; sorry_server 127.0.0.1 80 ; 10.0.0.1 80 { ; true ; add a backup zone
+            192.0.2.10 ; lb_algo rr ; 10.0.0.1 8099 { TCP_CHECK { connect_port 8099 } ; true ; port: 8099
+            192.0.2.10 ; lb_algo wlc ; 10.0.0.1 80 { uthreshold 5 ; false ; cannot enforce uthreshold
+            192.0.2.10 ; lb_algo wlc ; 127.0.0.1 80 { ; false ; on other hosts
+            192.0.2.10 ; lb_algo wlc ; 2001:db8::1 80 { ; false ; one IP version
+            127.0.0.10 ; lb_algo wlc ; 10.0.0.1 80 { ; false ; routable
+            192.0.2.10 ; lb_kind TUN ; 10.0.0.1 80 { ; false ; Millrace is a proxy
+            """)
+    void directRoutingPassesCheck(String address, String settings, String real, boolean direct, String text)
+            throws Exception {
+        ImportResult result = imported("virtual_server %s 80 {|lb_kind DR|%s|real_server %s|}|}|"
+                .formatted(address, settings, real)
+                .replace('|', '\n'));
+        Imports.valid(directory, result);
+        assertThat(result.yaml().contains("forwarding: direct,"))
+                .as(result.yaml())
+                .isEqualTo(direct);
+        assertThat(Imports.report(result).contains("CAP_NET_ADMIN")).isEqualTo(direct);
+        assertThat(result.yaml() + Imports.report(result)).contains(text);
+    }
+
+    @Test
+    void eachPortOfADirectGroupKeepsItsNumber() throws Exception {
+        String ports = IntStream.rangeClosed(1, 65)
+                .mapToObj(port -> "192.0.2.10 " + port + "\n")
+                .collect(Collectors.joining());
+        ImportResult result = imported("virtual_server_group g {\n" + ports
+                + "}\nvirtual_server group g {\nlb_kind DR\nreal_server 10.0.0.1 0 {\n}\n}\n");
+        assertThat(Imports.valid(directory, result).pools()).hasSize(65);
+        assertThat(result.yaml()).contains("10.0.0.1:1'", "10.0.0.1:65'").containsOnlyOnce("at most 64 addresses");
     }
 
     @Test
