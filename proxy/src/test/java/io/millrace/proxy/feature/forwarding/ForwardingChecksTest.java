@@ -104,7 +104,7 @@ class ForwardingChecksTest {
             true ; overload: on
             true ; idle-connections: { max: 1 }
             true ; retry-budget: { min: 1 }
-            true ; http2: { max-streams: 1 }
+            true ; http2: { max-streams: 1 }, upstream-protocol: h2
             """)
     void refusesPoolKeysUnlessTheyAreHarmlessAndServeAnotherListener(boolean harmless, String key) {
         boolean udp = key.contains("flow");

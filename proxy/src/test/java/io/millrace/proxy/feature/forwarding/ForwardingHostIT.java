@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.lab.Poll;
+import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.io.PrintWriter;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Host checks, leftovers and {@code forwarding clear} against a real kernel. */
-@Tag("lab")
 @Timeout(120)
 @ExtendWith(OwnNetwork.class)
 class ForwardingHostIT {
@@ -63,14 +63,54 @@ class ForwardingHostIT {
         return host.call(Leftovers::tables).keySet();
     }
 
+    /** The process is not root in its user namespace. Process 1 is timeout, so nothing outlives the script. */
     @Test
-    void eachPrintedRemedyEndsItsWarningAndLetsClientsThrough() throws Exception {
+    @Tag("forwarding")
+    void oneAmbientCapabilityIsEnoughToStartAndUpgrade(@TempDir Path directory) throws Exception {
+        Files.writeString(directory.resolve("f.yaml"), config(List.of(NAT4, DIRECT4, UDP.get(0)), "", ""));
+        Files.writeString(directory.resolve("next.yaml"), config(List.of(NAT4), "", ""));
+        String output = Shell.HOST
+                .through(
+                        "unshare",
+                        "--map-user=7",
+                        "--map-group=7",
+                        "--keep-caps",
+                        "--net",
+                        "--pid",
+                        "--kill-child",
+                        "--mount-proc")
+                .through("timeout", "110")
+                .run("""
+                        cd "$1"
+                        ip link set lo up; ip address add 10.8.0.1 dev lo; ip address add 10.8.0.2 dev lo
+                        mkdir -m 700 run
+                        export MILLRACE_RUNTIME_DIR="$1/run" MILLRACE_ARCHIVE=off
+                        export MILLRACE_JVM_OPTS='-XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0'
+                        setpriv --inh-caps -all "$2" run f.yaml 2>&1 || echo "exit code $?"
+                        setpriv --inh-caps -all,+net_admin "$2" run f.yaml >log 2>&1 &
+                        until [ -n "$(ls run)" ] && [ "$(nft list chains | grep -c 'chain arrive')" = 3 ]; do
+                            kill -0 $! || { cat log; exit 1; }
+                            sleep 0.2
+                        done
+                        cp next.yaml f.yaml
+                        "$2" upgrade f.yaml
+                        cat log
+                        echo "left: $(nft list tables)."
+                        """, directory, Path.of("../bin/millrace").toAbsolutePath());
+        assertThat(output)
+                .contains("enable-forwarding", "exit code 1", "took over", "left: table ip " + NAT4.table() + ".");
+    }
+
+    @Test
+    @Tag("forwarding")
+    void eachPrintedRemedyEndsItsWarningAndLetsClientsThrough(@TempDir Path unused) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             Machine host = lab.hosts.get(0);
             String file = config(TCP, "", "");
             assertThat(warnings(host, file)).isEmpty();
-            assertThat(warnings(host, file.replace("22", "11")))
-                    .hasSize(4)
+            // Only IPv4: Java reads IPv6 addresses in the namespace of the main thread.
+            assertThat(warnings(host, file.replace("0.22", "0.11")))
+                    .hasSize(2)
                     .allMatch(text -> text.contains("is on this host"));
             host.run("ip route add default via 10.9.0.1; ip route add default via fd00:9::1");
             assertThat(warnings(host, file.replace("10.9.0.22", "10.9.1.22").replace("9::22", "7::22")))
@@ -112,7 +152,8 @@ class ForwardingHostIT {
     }
 
     @Test
-    void aStartRemovesOnlyItsOwnLeftoversAndThoseInItsWay() throws Exception {
+    @Tag("lab")
+    void aStartRemovesOnlyItsOwnLeftoversAndThoseInItsWay(@TempDir Path unused) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             Machine host = lab.hosts.get(0);
             lab.start(0, config(List.of(NAT4, NAT6, DIRECT6), "", ""));
@@ -135,6 +176,7 @@ class ForwardingHostIT {
     }
 
     @Test
+    @Tag("forwarding")
     void clearRemovesWhatStoppedNodesLeftAndNothingElse(@TempDir Path directory) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             Machine host = lab.hosts.get(0);

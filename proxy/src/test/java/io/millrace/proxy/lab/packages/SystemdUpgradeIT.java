@@ -54,7 +54,7 @@ final class SystemdUpgradeIT {
         root.shell().run("""
                 cd /srv
                 apt-get update
-                DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends systemd default-jre-headless adduser procps curl socat
+                DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends systemd default-jre-headless adduser procps curl socat nftables iproute2
                 apt-get download $(dpkg-query -Wf '${db:Status-Status} ${Package}\\n' 'openjdk-*-jre-headless' | sed -n 's/^installed //p')
                 mv openjdk-*.deb java.deb
                 """);
@@ -70,6 +70,7 @@ final class SystemdUpgradeIT {
                 restartASuccessorThatDies();
                 restartANodeThatCannotHandOver();
                 startOnlyAfterAnInstallation();
+                forwardUntilThePackageIsRemoved();
             } catch (AssertionError failure) {
                 throw new AssertionError(machine.run("journalctl -n 150"), failure);
             }
@@ -171,6 +172,23 @@ final class SystemdUpgradeIT {
         machine.run("umount /var/cache/millrace; dpkg --remove millrace");
         update("millrace");
         assertServes();
+    }
+
+    private void forwardUntilThePackageIsRemoved() throws Exception {
+        root.write(CONFIG, """
+                listeners: [ { name: db, bind: 192.0.2.10:80, protocol: tcp, forwarding: direct, pool: db } ]
+                pools: [ { name: db, endpoints: [ 192.0.2.21:80 ] } ]
+                """);
+        assertThat(property("AmbientCapabilities")).doesNotContain("cap_net_admin");
+        machine.run("ip address add 192.0.2.10 dev lo; /usr/share/millrace/enable-forwarding");
+        String table = machine.run("nft list chains | grep '^table ip millrace_'");
+        machine.run("systemctl stop millrace");
+        update("millrace");
+        assertThat(machine.run("nft list chains")).contains(table);
+        assertThat(machine.run("systemctl start millrace; dpkg --purge millrace"))
+                .contains("removed table");
+        assertThat(machine.run("nft list tables; find /etc/systemd -name 'millrace-forwarding*'"))
+                .isEmpty();
     }
 
     private String update(String name) throws Exception {

@@ -118,7 +118,7 @@ final class KeepalivedImportTest {
                 """);
         Imports.valid(directory, result);
         assertThat(result.yaml())
-                .contains("bind: '192.0.2.10:80', protocol: tcp", "balance: round-robin", "on: source, idle: 50s")
+                .contains("bind: 192.0.2.10:80", "protocol: tcp", "balance: round-robin", "on: source, idle: 50s")
                 .contains("path: /up", "expect-status: 200", "interval: 6s", "timeout: 3s", "fall: 3")
                 .contains("{address: '10.0.0.1:80', weight: 3}", "role: backup", "forwarding: direct", "CAP_NET_ADMIN")
                 .doesNotContain("transparent");
@@ -145,8 +145,9 @@ final class KeepalivedImportTest {
         ImportResult result = imported("virtual_server %s 80 {|lb_kind DR|%s|real_server %s|}|}|"
                 .formatted(address, settings, real)
                 .replace('|', '\n'));
-        Imports.valid(directory, result);
-        assertThat(result.yaml().contains("forwarding: direct,"))
+        Imports.config(directory, result);
+        assertThat(result.report().refused()).isEqualTo(settings.contains("sorry_server") ? 1 : 0);
+        assertThat(result.yaml().contains("forwarding: direct\n"))
                 .as(result.yaml())
                 .isEqualTo(direct);
         assertThat(Imports.report(result).contains("CAP_NET_ADMIN")).isEqualTo(direct);
