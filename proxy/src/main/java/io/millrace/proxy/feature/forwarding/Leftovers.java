@@ -82,9 +82,7 @@ final class Leftovers {
         boolean wildcard =
                 bound.stream().anyMatch(ip -> ip.isAnyLocalAddress() && (service.ipv4() || ip instanceof Inet6Address));
         try (Netlink netlink = new Netlink()) {
-            if (owned
-                    || bound.contains(service.address().getAddress())
-                    || (wildcard && !LocalSockets.isBound(service))) {
+            if (owned || bound.contains(service.address().getAddress()) || wildcard) {
                 Installation.remove(service, netlink);
                 LOG.info("forwarding {}: removed table {} of an earlier process", service, service.table());
                 return true;
