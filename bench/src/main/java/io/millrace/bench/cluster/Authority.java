@@ -14,12 +14,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** The authority of one cluster, made for one run. */
-final class Authority {
+public final class Authority {
     private static final char[] PASSWORD = "lab".toCharArray();
 
     private final X509Bundle root;
 
-    Authority() {
+    public Authority() {
         try {
             root = new CertificateBuilder()
                     .ecp256()
@@ -45,7 +45,7 @@ final class Authority {
     }
 
     /** Writes the same as PEM, for nodes that read a configuration. */
-    void write(String member, Path certificate, Path key, Path authority) {
+    public void write(String member, Path certificate, Path key, Path authority) {
         try {
             X509Bundle own = new CertificateBuilder()
                     .ecp256()

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * <br>Why the switch loses packets: this way works where the kernel has no {@code netem}. No host joins segments to larger packets, so that
  * a lost one is one of 1,500 bytes.
  */
-final class Lan implements AutoCloseable {
+public final class Lan implements AutoCloseable {
     private static final String PREFIX = "millrace-lan-";
     private static final Path NAMESPACES = Path.of("/run/netns");
     private static final String IN_FORCE = "CapEff:";
@@ -35,11 +36,20 @@ final class Lan implements AutoCloseable {
 
     /** So many hosts, numbered from 1 on. Errors: {@link IllegalStateException} with what a command said. */
     Lan(int hosts) {
+        this(hosts, Lan::layCables);
+    }
+
+    /** Hosts on macvlan interfaces with segmentation offload, where a hop costs least. No faults can be injected. */
+    public static Lan withoutBridge(int hosts) {
+        return new Lan(hosts, Lan::addMacvlanHosts);
+    }
+
+    private Lan(int hosts, Consumer<Lan> wiring) {
         this.hosts = hosts;
         takeAwayLeftovers();
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "millrace-lan-ending"));
         try {
-            layCables();
+            wiring.accept(this);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -47,7 +57,7 @@ final class Lan implements AutoCloseable {
     }
 
     /** Why there can be none on this machine, {@code null} when there can. */
-    static String obstacleOrNull() {
+    public static String obstacleOrNull() {
         if (!"root".equals(System.getProperty("user.name")) || (capabilities() & NEEDED) != NEEDED) {
             return "network namespaces need root with CAP_SYS_ADMIN and CAP_NET_ADMIN";
         }
@@ -108,12 +118,39 @@ final class Lan implements AutoCloseable {
         run("ip", "-n", name + host, "link", "set", "eth0", "address", mac);
     }
 
-    String address(int host) {
+    private void addMacvlanHosts() {
+        run("ip", "netns", "add", name + "switch");
+        onSwitch("ip", "link", "add", "parent0", "up", "type", "veth", "peer", "name", "parent1");
+        onSwitch("ip", "link", "set", "parent1", "up");
+        IntStream.rangeClosed(1, hosts).forEach(this::addMacvlanHost);
+    }
+
+    private void addMacvlanHost(int host) {
+        run("ip", "netns", "add", name + host);
+        onSwitch(("ip link add eth0 link parent0 netns " + name + host + " type macvlan mode bridge").split(" "));
+        run("ip", "-n", name + host, "link", "set", "eth0", "up");
+        run("ip", "-n", name + host, "link", "set", "lo", "up");
+        run("ip", "-n", name + host, "address", "add", address(host) + "/24", "dev", "eth0");
+    }
+
+    /** Replaces a host of {@link #withoutBridge} with a new one that has the same address. */
+    public void replace(int host) {
+        run("ip", "-n", name + host, "link", "delete", "eth0");
+        takeAway(name + host);
+        addMacvlanHost(host);
+    }
+
+    /** The file of a host's namespace, for setns(2). */
+    public Path namespace(int host) {
+        return NAMESPACES.resolve(name + host);
+    }
+
+    public String address(int host) {
         return "10.77.0." + host;
     }
 
     /** What a command begins with to run on a host. */
-    List<String> on(int host) {
+    public List<String> on(int host) {
         return List.of("ip", "netns", "exec", name + host);
     }
 

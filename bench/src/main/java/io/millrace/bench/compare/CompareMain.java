@@ -1,5 +1,7 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.forwarding.FlowsStudy;
+import io.millrace.bench.compare.forwarding.ForwardingStudy;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/compare",
         description = "Measures Millrace beside its peers, in turns on one machine, and prints a table.",
+        subcommands = {ForwardingStudy.class, FlowsStudy.class},
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class CompareMain implements Callable<Integer> {

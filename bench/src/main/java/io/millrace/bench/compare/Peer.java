@@ -1,14 +1,12 @@
 package io.millrace.bench.compare;
 
 import io.millrace.bench.compare.host.Commands;
-import java.nio.file.Files;
+import io.millrace.bench.compare.host.NginxBuild;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A build of HAProxy or nginx, with a configuration of {@code bench/peers}.
@@ -69,26 +67,17 @@ record Peer(String name, Kind kind, String program) implements Contender {
                 yield List.of(program, "-db", "-f", file.toString());
             }
             case NGINX, NGINX_FOR_HTTP3 -> {
-                Path file = lab.fill(group, "nginx.conf", name, backendPort, Map.of("LOAD_STREAM", loadStreamModule()));
+                Path file = lab.fill(
+                        group,
+                        "nginx.conf",
+                        name,
+                        backendPort,
+                        Map.of("LOAD_STREAM", NginxBuild.loadStreamModule(program)));
                 // Some builds default to a group "nobody", which Debian lacks. Without root, nginx ignores the
                 // directive.
                 yield List.of(program, "-e", "stderr", "-g", "user root;", "-c", file.toString());
             }
         };
         return lab.launchProxy(name, command, Map.of(), Door.select(doors(), group));
-    }
-
-    /** The directive that loads the stream module of this nginx; empty if it has no such file, as when the module is built in. */
-    private String loadStreamModule() {
-        String build = Commands.output(10, List.of(program, "-V"));
-        Path module = Path.of(buildOption(build, "prefix", "/usr/local/nginx"))
-                .resolve(buildOption(build, "modules-path", "modules"))
-                .resolve("ngx_stream_module.so");
-        return Files.exists(module) ? "load_module " + module + ";" : "";
-    }
-
-    private static String buildOption(String build, String name, String otherwise) {
-        Matcher option = Pattern.compile("--" + name + "=(\\S+)").matcher(build);
-        return option.find() ? option.group(1) : otherwise;
     }
 }
