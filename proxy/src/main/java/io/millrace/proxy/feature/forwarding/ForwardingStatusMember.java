@@ -45,7 +45,7 @@ final class ForwardingStatusMember extends StatusMember<ForwardingReport> {
                         each,
                         "rules",
                         Severity.WARNING,
-                        "its rules are not in the kernel, so clients are relayed and would not survive this node"));
+                        "its rules are not installed, so clients are relayed or follow those of an earlier process"));
             }
             if (each.omittedRecently()) {
                 problems.add(problem(

@@ -101,6 +101,21 @@ public class ConsoleIT {
     }
 
     @Test
+    void aForwardedListenerShowsItsModeAndItsEndpoints() throws Exception {
+        browser.run("""
+                const json = Response.prototype.json;
+                const service = {table: 't', listener: 'web', mode: 'direct', address: '192.0.2.10:5432', active: true, connections: 7,
+                  copies: 3, peers: ['lb-2'], endpoints: [{name: '10.0.0.1:5432', inPool: true, connections: 5, sentBytes: 9000000},
+                    {name: '10.0.0.2:5432', inPool: false, connections: 2, sentBytes: 4096}]};
+                Response.prototype.json = async function () { return {...await json.call(this), forwarding: {services: [service]}}; };
+                """);
+        browser.await("document.querySelector('tr.listener').textContent.includes('direct to shop')");
+        browser.await(
+                "/removed.: 2 open, 4.* sent, replies not seen/.test(document.querySelector('#forwarding:not([hidden])').textContent)");
+        browser.photograph(PICTURES.resolve("forwarding.png"));
+    }
+
+    @Test
     @Tag("overload")
     void aZoneWhoseClientsGiveUpIsAProblemAndCountsAsFailed() throws Exception {
         try (RecordingBackend silent = RecordingBackend.start(BackendScript.silent())) {

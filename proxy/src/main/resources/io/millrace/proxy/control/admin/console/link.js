@@ -100,7 +100,8 @@ export class Link {
 
   /** The words for whom a client of a pool is bound to. */
   async endpointOf(pool, client) {
-    return (await this.get(`sessions/${encodeURIComponent(pool)}?client=${encodeURIComponent(client)}`)).endpoint ?? 'nobody';
+    const {endpoint, note} = await this.get(`sessions/${encodeURIComponent(pool)}?client=${encodeURIComponent(client)}`);
+    return note ? `${endpoint ?? 'unknown'}; ${note}` : endpoint ?? 'nobody';
   }
 
   async get(path) {

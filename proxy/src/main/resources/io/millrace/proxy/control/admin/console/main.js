@@ -9,6 +9,7 @@ import {DrillBanner, DrillPanel, StopDialog} from './drill.js';
 import {DrillDialog} from './drill-dialog.js';
 import {EgressView} from './egress.js';
 import {EventsView} from './events.js';
+import {ForwardingView} from './forwarding.js';
 import {GtmView} from './gtm.js';
 import {History} from './history.js';
 import {Link} from './link.js';
@@ -64,7 +65,7 @@ const views = [top, new NowView(orders), traffic, gtm,
   new EgressView(document.getElementById('traffic'), orders),
   new DrillBanner(document.getElementById('drill'), (drill) => stopDrill.ask(drill)),
   new ReloadPanel(beside, dialogs, api),
-  new OverloadView(beside), new CacheView(beside), new CertificatesView(beside),
+  new ForwardingView(beside), new OverloadView(beside), new CacheView(beside), new CertificatesView(beside),
   new DrillPanel(beside, api, (picture) => newDrill.ask(picture)),
   new CapacityView(beside, api.get), new EventsView(beside), new AccountView(beside, (pool, client) => link.endpointOf(pool, client))];
 

@@ -26,7 +26,8 @@ function highest(...trends) {
 export function pictureOf(report, history) {
   history.begin(report.uptimeMillis);
   const orders = report.overrides.map(orderOf);
-  const listeners = report.listeners.map((listener) => listenerOf(listener, report.forwarding?.services ?? [], history));
+  const forwarding = report.forwarding?.services ?? [];
+  const listeners = report.listeners.map((listener) => listenerOf(listener, forwarding, history));
   const pools = report.pools.map((pool) => poolOf(pool, listeners, orders, history));
   const queries = report.gtm && history.note('gtm', report.gtm.queries, 0).rate;
   const cache = report.cache && cacheOf(report.cache, history);
@@ -44,7 +45,7 @@ export function pictureOf(report, history) {
     links: report.links ?? [],
     problems: report.problems,
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,
-    listeners, pools, orders,
+    listeners, pools, orders, forwarding,
     zones: zonesOf(pools, orders, report.node.zone),
     total: sum(pools, (pool) => pool.total),
     events: report.events.map((event) => eventOf(event, pools)),

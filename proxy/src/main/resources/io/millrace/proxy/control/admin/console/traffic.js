@@ -117,7 +117,7 @@ class ListenerLine {
   show(listener) {
     say(this.name, listener.name);
     say(this.where, `${listener.protocol} ${listener.addresses.join(' ')}`);
-    say(this.pools, `to ${list(listener.pools)}${listener.mode ? `, in the kernel (${listener.mode})` : ''}`);
+    say(this.pools, `${listener.mode ? `${listener.mode} ` : ''}to ${list(listener.pools)}`);
     this.figures.show(listener, listener.highest);
   }
 }
