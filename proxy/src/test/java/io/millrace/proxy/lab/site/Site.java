@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.proxy.feature.forwarding.ForwardedClients;
 import io.millrace.proxy.feature.policy.auth.TestSigner;
 import io.millrace.proxy.lab.acme.Pebble;
 import io.millrace.proxy.lab.discovery.ConsulAgent;
@@ -40,6 +41,7 @@ final class Site implements Closeable {
     private final Deque<Closeable> started = new ArrayDeque<>();
     private Pebble ca;
     private ConsulAgent registry;
+    private ForwardedClients forwarded;
 
     void start(Path directory) throws Exception {
         started.push(threads::close);
@@ -57,6 +59,8 @@ final class Site implements Closeable {
                     serve("/", new Backend(name, outages)::handle));
             register(name);
         }
+        forwarded = new ForwardedClients();
+        started.push(forwarded);
         Certificates.write(
                 directory,
                 "member",
@@ -74,6 +78,10 @@ final class Site implements Closeable {
 
     Pebble ca() {
         return ca;
+    }
+
+    ForwardedClients forwarded() {
+        return forwarded;
     }
 
     SiteNode node(String name) {

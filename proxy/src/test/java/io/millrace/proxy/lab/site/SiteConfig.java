@@ -18,6 +18,7 @@ final class SiteConfig {
             listeners:
               - { name: plain, bind: "$ADDRESS:80", protocol: http, redirect: { scheme: https } }
               - { name: relay, bind: "$ADDRESS:7000", protocol: tcp, pool: relay }
+              - { name: kernel, bind: "$FORWARDED:7000", protocol: tcp, forwarding: nat, pool: kernel }
               - name: web
                 bind: "$ADDRESS:443"
                 protocol: https
@@ -43,6 +44,7 @@ final class SiteConfig {
                     respond: { body: admitted }
                   - { name: revision, match: { path: /revision }, respond: { body: "$REVISION" } }
             pools:
+              - { name: kernel, endpoints: [ "10.9.0.21:7000" ], health-check: { type: tcp } }
             """
             + pool("pages", "overload: on")
             + pool("account", "overload: on", "affinity: { table: { on: { header: X-Session } } }")
@@ -67,6 +69,7 @@ final class SiteConfig {
     static String text(SiteNode node, int revision, Kind reload) {
         String good = FILE.replace("$NAME", node.name)
                 .replace("$ADDRESS", node.address)
+                .replace("$FORWARDED", node.forwardedAddress())
                 .replace("$DISK", node.disk.path().toString())
                 .replace("$REVISION", revision + " " + reload);
         return switch (reload) {

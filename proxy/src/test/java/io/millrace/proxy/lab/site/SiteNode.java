@@ -60,6 +60,10 @@ final class SiteNode implements Closeable {
         Files.writeString(file, SiteConfig.text(this, revision, reload));
     }
 
+    String forwardedAddress() {
+        return address.replace("127.0.0.", "10.8.0.");
+    }
+
     int revision() {
         return revision;
     }

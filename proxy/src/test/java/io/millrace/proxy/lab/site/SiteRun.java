@@ -1,5 +1,6 @@
 package io.millrace.proxy.lab.site;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.Pace;
 import java.io.IOException;
@@ -76,6 +77,7 @@ final class SiteRun {
                 () -> idleResources().stream()
                         .filter(now -> !now.isBackAt(base))
                         .toList());
+        await("no forwarded connection remains", this::forwardedConnections);
         // Netty reports a collected buffer at a later allocation.
         withTraffic(this::awaitServed);
     }
@@ -93,6 +95,8 @@ final class SiteRun {
         List<Future<Void>> running = new ArrayList<>();
         users.forEach(user -> running.add(site.threads.start(() -> user.browse(() -> browsing))));
         site.nodes.forEach(node -> running.add(site.threads.start(() -> watchStatus(node))));
+        site.nodes.forEach(node ->
+                running.add(site.threads.start(() -> site.forwarded().use(node.forwardedAddress(), () -> browsing))));
         try {
             step.run();
         } finally {
@@ -165,6 +169,15 @@ final class SiteRun {
             troubles.add("the nodes do not share a certificate: " + certificates);
         }
         return troubles;
+    }
+
+    private List<JsonNode> forwardedConnections() throws IOException {
+        List<JsonNode> services = new ArrayList<>();
+        for (SiteNode node : site.nodes) {
+            services.add(node.get("/status").requiredAt("/forwarding/services/0"));
+        }
+        services.removeIf(service -> service.required("connections").asInt() == 0);
+        return services;
     }
 
     private List<Resources> idleResources() throws IOException, InterruptedException {
