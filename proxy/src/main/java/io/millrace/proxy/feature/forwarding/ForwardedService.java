@@ -127,6 +127,11 @@ final class ForwardedService {
         attempt("cannot update the endpoints", () -> steering.follow(pool));
     }
 
+    /** Continues that decision, and returns whether there was something to write. Threading: both forwarding threads. */
+    boolean fill() {
+        return !steering.filled() && attempt("cannot update the endpoints", steering::fill);
+    }
+
     /** Brings the table in line with the settings. It does nothing if it is. */
     void install() {
         attempt("cannot install the rules", () -> {
@@ -148,7 +153,10 @@ final class ForwardedService {
                     sessions.restore(Forwarder.now());
                 });
             }
-            steer();
+            // The first packets must hash like those on other nodes. Later, the steering thread fills the buckets.
+            do {
+                steer();
+            } while (!installation.hasRules() && fill());
             if (steering.decided() || policy.retired()) {
                 installation.installRules(policy);
             }

@@ -155,7 +155,11 @@ final class Forwarder {
     }
 
     private void steer() {
-        once(steeringThread, steeringQueued, () -> services.values().forEach(ForwardedService::steer));
+        once(steeringThread, steeringQueued, () -> {
+            do {
+                services.values().forEach(ForwardedService::steer);
+            } while (!closed && services.values().stream().anyMatch(ForwardedService::fill));
+        });
     }
 
     private void wake() {
@@ -254,6 +258,9 @@ final class Forwarder {
         next.forEach((service, each) -> services.computeIfAbsent(
                 service, unused -> new ForwardedService(each.binding(), () -> pool(service), host)));
         services.values().forEach(ForwardedService::install);
+        if (!services.isEmpty()) {
+            steer();
+        }
         if (timer == null && !services.isEmpty()) {
             timer = flowThread.scheduleWithFixedDelay(this::wake, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
         } else if (timer != null && services.isEmpty()) {

@@ -61,6 +61,7 @@ final class NatRules {
     static final String SIDE = """
             chain packet_<side> {
                 <endpoint> @<bytes>
+                [tcp] tcp flags & (syn | fin | rst) == 0 ct mark & <established> != 0 <key> @reported accept
                 [tcp] tcp flags syn goto syn_<side>
                 [tcp] ct mark & <closed> == <closed> accept
                 ct mark & <established> == 0 ct mark set ct mark | <established> jump begin_<side>

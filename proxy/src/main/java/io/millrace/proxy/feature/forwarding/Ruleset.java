@@ -33,6 +33,7 @@ final class Ruleset {
     /** No setting changes these, so a reload and a restart keep their contents. */
     private static final String SETS = """
             map buckets { typeof numgen inc mod 2 : meta mark; size 32768; }
+            set serving { type mark; }
             set keepers { type mark; }
             set unusable { type mark; }
             set started { type mark; counter; }
@@ -78,7 +79,9 @@ final class Ruleset {
                 jump access
                 [sticky] <mark> set <source> map @sessions <mark> @keepers goto sticky
                 [strict] <mark> set <source> map @sessions <mark> @unusable goto unavailable
-                <mark> set jhash <hashed> mod <buckets> seed 0x4d52 map @buckets goto <afterHash>
+                <mark> set jhash <hashed> mod <buckets> seed 0x4d52 map @buckets <mark> @serving goto <afterHash>
+                <mark> set jhash <hashed> mod <spare> seed 0x4d52 offset <buckets> map @buckets \
+                    <mark> @serving goto <afterHash>
                 goto unavailable
             }
             """;
@@ -137,6 +140,7 @@ final class Ruleset {
         String hashedSource = service.ipv4() ? source : "@nh,64,64";
         values.put("hashed", policy.hashesSource() ? hashedSource : service.family() + " saddr . th sport");
         values.put("buckets", Buckets.COUNT);
+        values.put("spare", Steering.SPARE_BUCKETS);
         values.put("afterHash", sticky ? "rebind" : "picked");
         values.put("first", service.tcp() ? "tcp flags & (syn | ack) == syn" : "");
         values.put("denied", Marks.DENIED);

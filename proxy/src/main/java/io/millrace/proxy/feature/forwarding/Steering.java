@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.forwarding.NftTable.Element;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the health decisions for one service into its table. Only differences are written.
  *
+ * <p>Rewriting all buckets can take 100 ms, so a decision has two steps. {@link #follow} updates the set of serving
+ * endpoints, and a few spare buckets for the flows whose own bucket is not in that set. {@link #fill} does the rest.
+ *
  * <p>Threading: both forwarding threads.
  */
 @NullMarked
 final class Steering {
+    /** They follow the ordinary buckets in the map. */
+    static final int SPARE_BUCKETS = 251;
+
+    private static final int ALL_BUCKETS = Buckets.COUNT + SPARE_BUCKETS;
+    private static final int BUCKETS_PER_STEP = 1_000;
     private static final String BUCKETS = "buckets";
 
     private final NftTable table;
@@ -41,6 +50,9 @@ final class Steering {
     /** As in the kernel; null if they must be read, as after a failed write. */
     private int @Nullable [] buckets;
 
+    /** Null when the buckets are up to date. */
+    private int @Nullable [] wanted;
+
     Steering(NftTable table, Service service, Targets targets) {
         this.table = table;
         this.service = service;
@@ -51,7 +63,8 @@ final class Steering {
     synchronized void attach() throws IOException {
         targets.attach();
         buckets = read();
-        decided = buckets[0] != 0;
+        decided = buckets[Buckets.COUNT] != 0;
+        wanted = null;
         applied = null;
         attached = true;
     }
@@ -91,9 +104,13 @@ final class Steering {
                 pool.config().balance() == Balance.FIRST_AVAILABLE);
         // Packets cannot wait for first checks, so the previous buckets stay until those have a result.
         if (!next.shares().isEmpty() || routing.pending().isEmpty()) {
-            writeBuckets(next.shares());
-            writeMarks("unusable", next.unusable());
-            writeMarks("keepers", next.keepers());
+            wanted = next.shares().isEmpty() ? null : layOut(next.shares());
+            Set<Integer> serving = marks(next.shares().keySet());
+            List<Element> leaving = addMissing("serving", serving);
+            writeBuckets(Buckets.COUNT);
+            table.delete("serving", leaving);
+            table.delete("unusable", addMissing("unusable", marks(next.unusable())));
+            table.delete("keepers", addMissing("keepers", marks(next.keepers())));
             if (pool.config().connections().closeOnDown()) {
                 next.down().stream()
                         .filter(address -> !placement.down().contains(address))
@@ -105,46 +122,69 @@ final class Steering {
         applied = routing;
     }
 
+    /** Writes the next few buckets. */
+    synchronized void fill() throws IOException {
+        if (attached && writeBuckets(0)) {
+            wanted = null;
+        }
+    }
+
+    synchronized boolean filled() {
+        return !attached || wanted == null;
+    }
+
     private int[] read() throws IOException {
-        int[] marks = new int[Buckets.COUNT];
+        int[] marks = new int[ALL_BUCKETS];
         table.list(BUCKETS)
-                .forEach(element -> marks[Math.floorMod(NftTable.number(element.key()), Buckets.COUNT)] =
+                .forEach(element -> marks[Math.floorMod(NftTable.number(element.key()), ALL_BUCKETS)] =
                         NftTable.number(element.data()));
         return marks;
     }
 
-    private void writeBuckets(Map<InetSocketAddress, Double> weights) throws IOException {
+    private int[] layOut(Map<InetSocketAddress, Double> weights) throws IOException {
         int[] marks = targets.marks(List.copyOf(weights.keySet()));
         List<Buckets.Share> shares = new ArrayList<>();
         weights.forEach((address, weight) -> shares.add(
                 new Buckets.Share(HashKey.of(IpLiteral.textWithPort(address)), weight, marks[shares.size()])));
-        int[] next = Buckets.fill(shares);
-        int[] before = buckets == null ? read() : buckets;
-        List<Element> added = new ArrayList<>();
-        List<Element> changed = new ArrayList<>();
-        for (int bucket = 0; bucket < next.length; bucket++) {
-            if (before[bucket] != next[bucket]) {
-                (before[bucket] == 0 ? added : changed)
-                        .add(new Element(NftTable.bytes(bucket), NftTable.bytes(next[bucket]), 0));
-            }
-        }
-        buckets = null;
-        table.add(BUCKETS, added);
-        if (shares.isEmpty()) {
-            table.delete(BUCKETS, changed);
-        } else {
-            table.replace(BUCKETS, changed);
-        }
-        buckets = next;
+        int[] all = Arrays.copyOf(Buckets.fill(shares), ALL_BUCKETS);
+        System.arraycopy(all, 0, all, Buckets.COUNT, SPARE_BUCKETS);
+        return all;
     }
 
-    private void writeMarks(String set, Set<InetSocketAddress> addresses) throws IOException {
-        Set<Integer> wanted =
-                IntStream.of(targets.marks(List.copyOf(addresses))).boxed().collect(Collectors.toSet());
+    /** Returns whether it has reached the last bucket. */
+    private boolean writeBuckets(int from) throws IOException {
+        int[] next = wanted;
+        if (next == null) {
+            return true;
+        }
+        int[] known = buckets == null ? read() : buckets;
+        buckets = null;
+        List<Element> added = new ArrayList<>();
+        List<Element> changed = new ArrayList<>();
+        int bucket = from;
+        for (; bucket < ALL_BUCKETS && added.size() + changed.size() < BUCKETS_PER_STEP; bucket++) {
+            if (known[bucket] != next[bucket]) {
+                (known[bucket] == 0 ? added : changed)
+                        .add(new Element(NftTable.bytes(bucket), NftTable.bytes(next[bucket]), 0));
+                known[bucket] = next[bucket];
+            }
+        }
+        table.add(BUCKETS, added);
+        table.replace(BUCKETS, changed);
+        buckets = known;
+        return bucket == ALL_BUCKETS;
+    }
+
+    private Set<Integer> marks(Set<InetSocketAddress> addresses) throws IOException {
+        return IntStream.of(targets.marks(List.copyOf(addresses))).boxed().collect(Collectors.toSet());
+    }
+
+    /** Returns the elements that the set has beyond these marks. */
+    private List<Element> addMissing(String set, Set<Integer> marks) throws IOException {
         Set<Integer> present = table.list(set).stream()
                 .map(element -> NftTable.number(element.key()))
                 .collect(Collectors.toSet());
-        table.add(set, Targets.elements(wanted.stream().filter(mark -> !present.contains(mark))));
-        table.delete(set, Targets.elements(present.stream().filter(mark -> !wanted.contains(mark))));
+        table.add(set, Targets.elements(marks.stream().filter(mark -> !present.contains(mark))));
+        return Targets.elements(present.stream().filter(mark -> !marks.contains(mark)));
     }
 }
