@@ -35,6 +35,10 @@ public final class ReplicaThread implements AutoCloseable {
 
     private static final long TURN_MILLIS = 5;
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS);
+
+    /** Well below the shortest interval of gossip, which takes a longer gap for a pause. */
+    private static final long IDLE_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     private static final long LAST_WORDS_MILLIS = 500;
     private static final long MOST_SECONDS = 30;
 
@@ -188,7 +192,7 @@ public final class ReplicaThread implements AutoCloseable {
         while (!closing) {
             takeFrames(turnAtNanos);
             turn();
-            turnAtNanos = System.nanoTime() + TURN_NANOS;
+            turnAtNanos = System.nanoTime() + (replica.idle() ? IDLE_TURN_NANOS : TURN_NANOS);
         }
         sayLastWords();
     }

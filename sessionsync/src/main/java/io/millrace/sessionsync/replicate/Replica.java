@@ -258,6 +258,11 @@ public final class Replica implements ClusterListener {
         state = observed();
     }
 
+    /** Whether it has no session table and no transfer, so that it can turn less often. */
+    public boolean idle() {
+        return store.tables().isEmpty() && joining.ready() && !shared.busy();
+    }
+
     private void compare(long nowNanos) {
         comparison.turn(nowNanos);
         if (comparing && comparison.state() != Comparison.State.RUNNING) {

@@ -11,9 +11,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SharedChannel {
 
+    /** A message of this size is probably part of a longer transfer. */
+    private static final int LARGE_BYTES = 8_192;
+
+    private static final int BUSY_TURNS = 50;
+
     private final Post post;
     private volatile @Nullable SharedGossip gossip;
     private long refused;
+    private int busyTurns;
 
     SharedChannel(Post post) {
         this.post = post;
@@ -24,6 +30,7 @@ final class SharedChannel {
     }
 
     void onMessage(Peer from, byte[] message, long nowNanos) {
+        noteSize(message);
         SharedGossip attached = gossip;
         if (attached != null && !attached.onMessage(from.member(), message, nowNanos)) {
             refused++;
@@ -31,15 +38,26 @@ final class SharedChannel {
     }
 
     void turn(Map<String, Peer> peers, boolean joined, long nowNanos) {
+        busyTurns = Math.max(0, busyTurns - 1);
         SharedGossip attached = gossip;
         if (attached != null) {
             attached.turn(peers.values().stream().map(Peer::member).toList(), joined, nowNanos, (to, message) -> {
                 Peer peer = peers.get(to.name());
                 if (peer != null) {
+                    noteSize(message);
                     post.send(peer, Lane.CONTROL, post.frame().shared(message));
                 }
             });
         }
+    }
+
+    private void noteSize(byte[] message) {
+        busyTurns = message.length >= LARGE_BYTES ? BUSY_TURNS : busyTurns;
+    }
+
+    /** Whether a transfer is under way, which longer turns would slow down. */
+    boolean busy() {
+        return busyTurns > 0;
     }
 
     boolean awaitsSuccessor(String name) {
