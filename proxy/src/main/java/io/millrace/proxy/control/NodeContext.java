@@ -12,6 +12,7 @@ import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +28,10 @@ public interface NodeContext {
 
     /** The active configuration with its listeners and pools. A starting node has neither of those yet. */
     InForce active();
+
+    /** The absolute path of the configuration file, which tells the nodes of a host apart; null without a file. */
+    @Nullable
+    Path file();
 
     /** Waits for the end of a reload under way, and delays the next one while {@code reader} runs. */
     <T> T betweenReloads(Supplier<T> reader);

@@ -46,6 +46,7 @@ import io.millrace.sessionsync.table.SessionTable;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,13 +168,19 @@ public final class Node {
 
     /** The same for the successor in an upgrade, which takes no clients before {@link Inheritance#serve}. */
     public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance) throws NodeStartException {
+        return start(config, waits, inheritance, null);
+    }
+
+    /** The same with the configuration's file, or null for none. See {@code NodeContext.file}. */
+    public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance, Path file)
+            throws NodeStartException {
         Transport.Choice transport = choose(config.node().transport());
         if (inheritance.waiting() && transport.transport() != Transport.EPOLL) {
             throw new NodeStartException("only the epoll transport can take over sockets"
                     + " (expected: node.transport auto or epoll); restart the node instead");
         }
         Node node = new Node(config, transport, inheritance);
-        node.features = new NodeFeatures(node, node.logs, Descriptors.probes(node.freeDescriptors));
+        node.features = new NodeFeatures(node, file, node.logs, Descriptors.probes(node.freeDescriptors));
         node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);

@@ -19,6 +19,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.traffic.accesslog.LineSink;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -31,13 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class NodeFeatures implements NodeContext {
 
     private final Node node;
+    private final @Nullable Path file;
     private final NodeLogs logs;
     private final int maxProbes;
     private final OutgoingHttp http = new OutgoingHttp();
     private final List<FeaturePart> parts = new CopyOnWriteArrayList<>();
 
-    NodeFeatures(Node node, NodeLogs logs, int maxProbes) {
+    NodeFeatures(Node node, @Nullable Path file, NodeLogs logs, int maxProbes) {
         this.node = node;
+        this.file = file == null ? null : file.toAbsolutePath().normalize();
         this.logs = logs;
         this.maxProbes = maxProbes;
         Extensions.of(Feature.class).forEach(feature -> parts.add(feature.start(this)));
@@ -66,6 +69,11 @@ final class NodeFeatures implements NodeContext {
         for (int i = parts.size() - 1; i >= 0; i--) {
             parts.get(i).close();
         }
+    }
+
+    @Override
+    public @Nullable Path file() {
+        return file;
     }
 
     @Override

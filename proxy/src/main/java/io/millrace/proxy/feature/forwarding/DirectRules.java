@@ -49,7 +49,7 @@ final class DirectRules {
             }
             chain reconnect {
                 jump access
-                meta mark @keepers goto send
+                [active] meta mark @keepers goto send
                 delete @flows { <key> : meta mark } goto end_in
             }
             chain picked {

@@ -3,6 +3,8 @@ package io.millrace.proxy.feature.forwarding;
 import io.millrace.healthcheck.pool.Routing;
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.loop.Seeds;
@@ -14,8 +16,10 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +49,7 @@ final class ForwardedService {
     private final Service service;
     private final Host host;
     private final long id;
-    private final Supplier<@Nullable Pool> pool;
+    private final Supplier<Forwarder.@Nullable Wanted> wanted;
     private final Installation installation;
     private final Targets targets;
     private final Steering steering;
@@ -61,6 +65,10 @@ final class ForwardedService {
     /** {@link #closedOnDown} as of the last exchange with the peers. */
     private volatile Set<InetSocketAddress> closedAtExchange = Set.of();
 
+    /** The settings of the rules that this process has installed. */
+    private volatile @Nullable Binding enforced;
+
+    private @Nullable AccessConfig formerAccess;
     private Binding binding;
     private Policy policy;
     private FlowTracker.Census census = FlowTracker.Census.NONE;
@@ -72,12 +80,12 @@ final class ForwardedService {
     private long restores;
     private volatile @Nullable Failure failure;
 
-    /** {@code pool} returns the active version of the pool, or null once the service is retired. */
-    ForwardedService(Binding binding, Supplier<@Nullable Pool> pool, Host host) {
+    /** {@code wanted} returns the active settings and pool, or null once the service is retired. */
+    ForwardedService(Binding binding, Supplier<Forwarder.@Nullable Wanted> wanted, Host host) {
         this.service = binding.service();
         this.binding = binding;
         this.policy = binding.policy();
-        this.pool = pool;
+        this.wanted = wanted;
         this.host = host;
         this.figures = new ServiceFigures(service);
         this.id = HashKey.of(service.table());
@@ -124,7 +132,27 @@ final class ForwardedService {
 
     /** Applies the latest health decision. Threading: both forwarding threads. */
     void steer() {
-        attempt("cannot update the endpoints", () -> steering.follow(pool));
+        attempt(
+                "cannot update the endpoints",
+                () -> steering.follow(() -> {
+                    Forwarder.Wanted next = wanted.get();
+                    return next == null || needsRulesFirst(next.binding()) ? null : next.pool();
+                }));
+    }
+
+    /** Whether new endpoints could get clients that only the rules in the kernel allow. */
+    private boolean needsRulesFirst(Binding next) {
+        Binding old = enforced;
+        return steering.decided()
+                && (old == null
+                        || (!Objects.equals(
+                                        old.listener().access(), next.listener().access())
+                                && !old.pool().equals(next.pool())));
+    }
+
+    private @Nullable Pool pool() {
+        Forwarder.Wanted next = wanted.get();
+        return next == null ? null : next.pool();
     }
 
     /** Continues that decision, and returns whether there was something to write. Threading: both forwarding threads. */
@@ -153,19 +181,44 @@ final class ForwardedService {
                     sessions.restore(Forwarder.now());
                 });
             }
-            // The first packets must hash like those on other nodes. Later, the steering thread fills the buckets.
-            do {
-                steer();
-            } while (!installation.hasRules() && fill());
+            if (needsRulesFirst(binding)) {
+                if (formerAccess == null && enforced != null) {
+                    formerAccess = enforced.listener().access();
+                }
+                installRules();
+            }
+            steer();
+            if (formerAccess != null && !steersToFormerEndpoints()) {
+                formerAccess = null;
+            }
             if (steering.decided() || policy.retired()) {
-                installation.installRules(policy);
+                installRules();
             }
         });
     }
 
+    private void installRules() throws IOException {
+        // The first packets must hash like those on other nodes. Later, the steering thread fills the buckets.
+        while (!installation.hasRules() && fill()) {
+            steer();
+        }
+        installation.installRules(policy.withFormerAccess(formerAccess));
+        enforced = binding;
+        steer();
+    }
+
+    private boolean steersToFormerEndpoints() {
+        Pool current = pool();
+        return current != null
+                && !current.endpoints().stream()
+                        .map(Endpoint::address)
+                        .collect(Collectors.toSet())
+                        .containsAll(steering.placement().keepers());
+    }
+
     /** Whether only a first health decision is missing for {@link #install} to finish. */
     boolean awaitsDecision() {
-        return !installation.hasRules() && currentFailure() == null;
+        return (!installation.hasRules() || formerAccess != null) && currentFailure() == null;
     }
 
     boolean ready() {
@@ -232,7 +285,7 @@ final class ForwardedService {
 
     /** Whether an endpoint is back, and the peers have not been asked for its closed flows yet. Threading: any. */
     boolean missesClosedFlows() {
-        Pool current = pool.get();
+        Pool current = pool();
         Routing routing = current == null ? null : current.decisionOrNull();
         return current != null
                 && routing != null

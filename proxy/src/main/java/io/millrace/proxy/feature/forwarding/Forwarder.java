@@ -125,6 +125,11 @@ final class Forwarder {
         return states;
     }
 
+    /** Whether it runs the service, which may be retired. */
+    boolean has(Service service) {
+        return services.containsKey(service);
+    }
+
     /** Whether every service forwards. */
     boolean installed() {
         return installed;
@@ -256,7 +261,7 @@ final class Forwarder {
                         && (each.getValue().finished() || next.keySet().stream().anyMatch(each.getKey()::sameSocket))
                         && each.getValue().remove());
         next.forEach((service, each) -> services.computeIfAbsent(
-                service, unused -> new ForwardedService(each.binding(), () -> pool(service), host)));
+                service, unused -> new ForwardedService(each.binding(), () -> wanted.get(service), host)));
         services.values().forEach(ForwardedService::install);
         if (!services.isEmpty()) {
             steer();

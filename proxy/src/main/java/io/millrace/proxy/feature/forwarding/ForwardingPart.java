@@ -53,9 +53,9 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
         this.node = node;
     }
 
-    /** Identifies this node's tables among those of other nodes on the host. */
+    /** Identifies this node's tables among those of other nodes on the host, which have the same name by default. */
     private long owner() {
-        return HashKey.of(node.decisions().store().node());
+        return HashKey.of(node.decisions().store().node() + " " + node.file());
     }
 
     @Override
@@ -113,7 +113,8 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     private synchronized void apply() {
         if (active) {
             findLeftovers();
-            leftovers.remove(listeners, wanted.keySet());
+            leftovers.remove(
+                    listeners, service -> wanted.containsKey(service) || (forwarder != null && forwarder.has(service)));
         }
         watchHost();
         if (active && forwarder == null && !wanted.isEmpty()) {

@@ -7,6 +7,7 @@ import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -110,6 +111,12 @@ final class HostProblems {
                     .map(bind -> new Service(service.mode(), service.tcp(), bind))
                     .toList();
             boolean served = addresses.stream().anyMatch(each -> service.obstacle(each) == null);
+            if (service.mode() == Mode.DIRECT) {
+                addresses.stream()
+                        .filter(service::reaches)
+                        .findFirst()
+                        .ifPresent(endpoint -> source(service, endpoint));
+            }
             List<String> faults = new ArrayList<>();
             addresses.stream().filter(each -> !each.isUnresolved()).forEach(endpoint -> {
                 String fault = service.obstacle(endpoint);
@@ -139,6 +146,23 @@ final class HostProblems {
                                         service.mode() == Mode.DIRECT ? ", with no router between" : "")));
             }
         });
+    }
+
+    /** Connecting a UDP socket sends nothing, and shows the source address that health checks get. */
+    private void source(Service service, InetSocketAddress endpoint) {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(endpoint);
+            if (socket.getLocalAddress().equals(service.address().getAddress())) {
+                add(problem(
+                        "source/" + service.ip(),
+                        Severity.CRITICAL,
+                        "health checks come from " + service.ip()
+                                + ", which the backends of direct hold too, so they cannot reply;"
+                                + " give the listener another address than the host's own, or use nat"));
+            }
+        } catch (IOException noRoute) {
+            // Reported as an endpoint that is not on a segment of this host.
+        }
     }
 
     /** Whether a route without a gateway covers an address. It is assumed on a host with very many routes. */

@@ -12,21 +12,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes the tables of earlier processes that the configuration no longer has. The kernel is asked for them once. */
+/** Removes the tables of earlier processes that the configuration no longer has. It looks whenever a bind is new. */
 @NullMarked
 final class Leftovers {
     private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
     private static final Pattern TABLE = Pattern.compile("(?ms)^table (\\S+) (\\S+) \\{(.*?)^}");
 
-    /** Whether each table was this node's. The others stay here, because a reload may bind their addresses. */
+    private record Bind(InetSocketAddress address, Protocol protocol, boolean http3) {}
+
+    /** Whether each table was this node's. */
     private final Map<Service, Boolean> found = new HashMap<>();
 
-    private boolean listed;
+    private Set<Bind> binds = Set.of();
 
     /** Our tables in this network namespace, each with the listing of its chains. */
     static Map<Service, String> tables() throws IOException {
@@ -42,24 +46,27 @@ final class Leftovers {
 
     /** In an upgrade, call it while the predecessor's sockets are known. */
     void find(List<ListenerConfig> listeners, long owner, InheritedSockets predecessor) {
-        if (listed
-                || listeners.stream()
-                        .flatMap(listener -> listener.binds().stream())
-                        .allMatch(
-                                bind -> bind.getPort() == 0 || bind.getAddress().isLoopbackAddress())) {
+        Set<Bind> before = binds;
+        binds = listeners.stream()
+                .flatMap(listener -> listener.binds().stream()
+                        .filter(bind ->
+                                bind.getPort() != 0 && !bind.getAddress().isLoopbackAddress())
+                        .map(bind -> new Bind(bind, listener.protocol(), listener.http3())))
+                .collect(Collectors.toSet());
+        if (before.containsAll(binds)) {
             return;
         }
-        listed = true;
+        found.clear();
         try {
             Map<Service, String> tables = HostRequirements.missing() == null ? tables() : Map.of();
             for (Map.Entry<Service, String> table : tables.entrySet()) {
                 Service service = table.getKey();
-                // Two nodes on a host can have the same name.
-                boolean sameName = table.getValue().contains("chain " + Ruleset.OWNER + Long.toHexString(owner) + " ");
+                // Two nodes on a host can run the same file, with other variables.
+                boolean sameOwner = table.getValue().contains("chain " + Ruleset.OWNER + Long.toHexString(owner) + " ");
                 found.put(
                         service,
                         predecessor.covers(!service.tcp(), service.address())
-                                || (sameName && !LocalSockets.isBound(service)));
+                                || (before.isEmpty() && sameOwner && !LocalSockets.isBound(service)));
             }
         } catch (IOException e) {
             LOG.debug("forwarding: cannot look for the tables of an earlier process", e);
@@ -67,8 +74,8 @@ final class Leftovers {
     }
 
     /** Call it when the listeners are bound, and before their rules are installed. */
-    void remove(List<ListenerConfig> listeners, Set<Service> wanted) {
-        found.keySet().removeAll(wanted);
+    void remove(List<ListenerConfig> listeners, Predicate<Service> running) {
+        found.keySet().removeIf(running);
         found.entrySet().removeIf(table -> removeIfStale(table.getKey(), table.getValue(), listeners));
     }
 

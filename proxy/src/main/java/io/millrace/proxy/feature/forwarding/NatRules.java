@@ -45,8 +45,12 @@ final class NatRules {
             }
             chain guard {
                 type filter hook input priority -10;
-                <ip> daddr <vip> <protocol> dport <port> ct state invalid drop
+                <ip> daddr <vip> <protocol> dport <port> ct state invalid goto unknown
                 <ip> daddr <vip> ct state invalid,new <ip> saddr . <protocol> sport @endpoints goto stray
+            }
+            chain unknown {
+                [tcp] <key> @not_forwarded accept
+                drop
             }
             chain stray {
                 socket transparent { 0, 1 } accept
@@ -56,7 +60,7 @@ final class NatRules {
 
     /**
      * Written once for the packets of clients, and once for those of endpoints. Conntrack can reuse the entry of a closing
-     * connection for a new one, so a SYN-ACK clears the state in the mark.
+     * connection for a new one, so a SYN must pass {@code access}, and a SYN-ACK clears the state in the mark.
      */
     static final String SIDE = """
             chain packet_<side> {
@@ -74,6 +78,9 @@ final class NatRules {
             chain syn_<side> {
                 [tcp] tcp flags ack <endpoint> @connected
                 [tcp] ct mark & <established> == 0 accept
+                [tcp] <first> jump access
+                [retiredTcp] <first> ct mark set ct mark | <stale> jump end_<side>
+                [retiredTcp] <first> drop
                 [tcp] tcp flags ack ct mark & <closed> != 0 ct mark set <endpoint>
                 [tcp] <first> <endpoint> != @keepers ct mark set ct mark | <stale> goto end_<side>
             }

@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a listener and its pool that shape the rules of a service.
  *
+ * @param formerAccess applies as well, while the buckets lead to endpoints of the previous configuration
  * @param sessions the source affinity table; null for none
  * @param retired whether only existing flows are forwarded, because the configuration no longer has the service
  */
 @NullMarked
 record Policy(
         @Nullable AccessConfig access,
+        @Nullable AccessConfig formerAccess,
         long idleMillis,
         boolean hashesSource,
         @Nullable TableConfig sessions,
@@ -43,6 +45,7 @@ record Policy(
                 affinity != null && affinity.table() != null && affinity.table().on() == TableConfig.On.SOURCE;
         return new Policy(
                 listener.access(),
+                null,
                 Math.min(idle.toMillis(), MAX_IDLE_MILLIS),
                 sticky || pool.balance().hashes(),
                 sticky ? affinity.table() : null,
@@ -50,8 +53,12 @@ record Policy(
                 false);
     }
 
+    Policy withFormerAccess(@Nullable AccessConfig former) {
+        return new Policy(access, former, idleMillis, hashesSource, sessions, failsWhenDown, retired);
+    }
+
     Policy retire() {
-        return new Policy(null, idleMillis, hashesSource, null, false, true);
+        return new Policy(null, null, idleMillis, hashesSource, null, false, true);
     }
 
     /** How often the kernel reports that a busy flow is still in use. An idle timeout can be late by this much. */

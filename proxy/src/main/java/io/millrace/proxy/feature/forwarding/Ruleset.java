@@ -53,7 +53,7 @@ final class Ruleset {
     /** Chooses an endpoint. The seed is fixed, so that all nodes choose alike. */
     private static final String PICK = """
             chain denied {
-                <first> <mark> set <denied> <mark> @started
+                <first> meta mark set <denied> meta mark @started
                 [tcp] meta l4proto tcp reject with tcp reset
                 drop
             }
@@ -61,6 +61,9 @@ final class Ruleset {
                 <first> <mark> set <unavailable> <mark> @started
                 [tcp] meta l4proto tcp reject with tcp reset
                 drop
+            }
+            chain former_access {
+                <formerAccess>
             }
             chain access {
                 <access>
@@ -126,7 +129,11 @@ final class Ruleset {
                 "strict",
                 policy.failsWhenDown(),
                 "retired",
-                policy.retired());
+                policy.retired(),
+                "retiredTcp",
+                policy.retired() && service.tcp(),
+                "active",
+                !policy.retired());
         String source = KeyLayout.ofSessions(service).expression;
         values.put("ip", service.family());
         values.put("vip", service.ip());
@@ -145,7 +152,8 @@ final class Ruleset {
         values.put("first", service.tcp() ? "tcp flags & (syn | ack) == syn" : "");
         values.put("denied", Marks.DENIED);
         values.put("unavailable", Marks.UNAVAILABLE);
-        values.put("access", access(policy.access()));
+        values.put("access", (policy.formerAccess() == null ? "" : "jump former_access\n") + access(policy.access()));
+        values.put("formerAccess", access(policy.formerAccess()));
         values.put("eventTime", time(ActivitySets.eventMillis(service)));
         values.put("reportTime", time(policy.reportMillis()));
         values.put("flowTime", time(policy.flowMillis() + Policy.SLACK_MILLIS));

@@ -14,6 +14,8 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -112,6 +115,10 @@ class ForwardingHostIT {
             assertThat(warnings(host, file.replace("0.22", "0.11")))
                     .hasSize(2)
                     .allMatch(text -> text.contains("is on this host"));
+            assertThat(warnings(host, file.replace("10.8.0.2", "10.9.0.11")))
+                    .singleElement()
+                    .asString()
+                    .contains("health checks", "another address");
             host.run("ip route add default via 10.9.0.1; ip route add default via fd00:9::1");
             assertThat(warnings(host, file.replace("10.9.0.22", "10.9.1.22").replace("9::22", "7::22")))
                     .hasSize(2)
@@ -172,6 +179,35 @@ class ForwardingHostIT {
             Service otherMode = new Service(Mode.DIRECT, true, NAT6.address());
             lab.reload(0, config(List.of(otherMode), "", ""));
             assertThat(tables(host)).containsOnly(otherMode, UDP.get(1));
+        }
+    }
+
+    @Test
+    @Tag("forwarding")
+    void aNamesakeKeepsItsTableUntilAReloadBindsItsAddress(@TempDir Path directory) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            Machine host = lab.hosts.get(0);
+            Config namesake = read("node: { name: lb-0, workers: 1 }\n" + config(List.of(DIRECT4), "", ""));
+            lab.start(0, config(List.of(NAT4), "", ""));
+            lab.awaitNewClients(List.of(NAT4), 'a');
+            var clients = lab.connect(List.of(NAT4), 1, 'a');
+            lab.stop(0);
+            Node other =
+                    host.call(() -> Node.start(namesake, node -> {}, Inheritance.none(), directory.resolve("b.yaml")));
+            try {
+                ForwardingLab.expect(clients, 'a');
+
+                // This table is younger than the node that takes its address.
+                lab.start(0, config(List.of(NAT6), "", ""));
+                lab.stop(0);
+                host.call(() -> {
+                    other.reload(read(config(List.of(NAT6), "", "").replace("forwarding: nat,", "")));
+                    return true;
+                });
+                assertThat(tables(host)).doesNotContain(NAT6);
+            } finally {
+                other.stop(Duration.ZERO);
+            }
         }
     }
 

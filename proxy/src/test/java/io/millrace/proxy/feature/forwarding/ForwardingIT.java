@@ -15,6 +15,7 @@ import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ForwardingIT {
     private static final String PLAIN = config(TCP, "", "");
     private static final String QUICK_FAILBACK = "failover: { hold-down: 1s, ramp-step: 100%, slow-start: 0s },";
+    private static final String DENY = "access: { allow: [ 192.0.2.0/24 ] },";
     private static final String STICKY = "affinity: { table: { on: source } },";
 
     @Test
@@ -127,6 +129,68 @@ class ForwardingIT {
     }
 
     @Test
+    void aDeniedClientCannotConnectThroughTheEntryOfAnEarlierConnection(@TempDir Path unused) throws Exception {
+        String denied = config(TCP, DENY, "");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, PLAIN);
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> first = lab.connect(TCP, 1, 'a');
+            List<Client> second = lab.connect(TCP, 1, 'a');
+            List<Socket> accepted = List.copyOf(lab.backends.get(0).connections);
+            List<Client> open = lab.connect(TCP, 1, 'a');
+            lab.reload(0, denied);
+            for (Socket socket : accepted) {
+                socket.setSoLinger(true, 0);
+                socket.close();
+            }
+            for (List<Client> reset : List.of(first, second)) {
+                for (Client old : reset) {
+                    Client again = lab.client(old.service());
+                    var local = old.tcp().getLocalSocketAddress();
+                    expect(List.of(old), '!');
+                    old.close();
+                    again.tcp().bind(local);
+                    // The relay closes without a reset.
+                    assertThat(again.ask()).as("%s", again).isIn('!', Character.MAX_VALUE);
+                }
+                lab.reload(0, denied.replaceAll("forwarding: \\w+", "forwarding: relay"));
+            }
+            expect(open, 'a');
+        }
+    }
+
+    @Test
+    void aReloadOfAccessAndEndpointsNeverMixesOldAndNew(@TempDir Path unused) throws Exception {
+        List<Service> services = List.of(NAT4, ForwardingLab.DIRECT6);
+        String openA = config(services, "", "").replaceAll(", \\{ name: b, .*?\" ] }", "");
+        String closedB = config(services, DENY, "").replaceAll("\\{ name: a, .*role: backup,", "{ name: b,");
+        try (ForwardingLab lab = new ForwardingLab(null);
+                Background threads = new Background()) {
+            lab.start(0, openA);
+            lab.awaitNewClients(services, 'a');
+            Future<?> reload = threads.start(() -> {
+                lab.reload(0, closedB);
+                return true;
+            });
+            while (!reload.isDone()) {
+                for (Service service : services) {
+                    Client client = lab.client(service);
+                    assertThat(client.ask()).as("%s", client).isIn('a', '!');
+                    client.close();
+                }
+            }
+            reload.get();
+
+            // The first check of a is slow, so the buckets still lead to b.
+            lab.backends.get(0).machine.link(false);
+            lab.reload(0, openA.replace("interval: 200ms, timeout: 1s", "interval: 5s, timeout: 5s"));
+            lab.connect(services, 1, '!');
+            lab.backends.get(0).machine.link(true);
+            lab.awaitNewClients(services, 'a');
+        }
+    }
+
+    @Test
     void idleConnectionsEndOnBothNodesAndBusyOnesStay(@TempDir Path directory) throws Exception {
         String config = config(TCP, "", "timeouts: { stream-idle: 4s },");
         try (ForwardingLab lab = new ForwardingLab(directory)) {
@@ -201,7 +265,12 @@ class ForwardingIT {
             lab.start(0, relay);
             lab.awaitNewClients(TCP, 'a');
             List<Client> relayed = lab.connect(TCP, 2, 'a');
+            List<Client> closing = lab.connect(TCP, 1, 'a');
             lab.reload(0, PLAIN);
+            for (Client client : closing) {
+                client.tcp().shutdownOutput();
+                assertThat(client.tcp().getInputStream().read()).isEqualTo(-1);
+            }
             List<Client> forwarded = lab.connect(TCP, 1, 'a');
             lab.await(0, state -> state.flows().open() == 1);
             lab.download(Stream.concat(relayed.stream(), forwarded.stream()).toList(), 1);
