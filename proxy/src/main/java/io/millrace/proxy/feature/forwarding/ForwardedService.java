@@ -69,8 +69,10 @@ final class ForwardedService {
     private volatile @Nullable Binding enforced;
 
     private @Nullable AccessConfig formerAccess;
-    private Binding binding;
-    private Policy policy;
+    /** Null if only an earlier process had the service in its configuration. */
+    private @Nullable Binding binding;
+
+    private Policy policy = Policy.ADOPTED;
     private FlowTracker.Census census = FlowTracker.Census.NONE;
     private long epoch = Seeds.next();
     private boolean attached;
@@ -81,10 +83,8 @@ final class ForwardedService {
     private volatile @Nullable Failure failure;
 
     /** {@code wanted} returns the active settings and pool, or null once the service is retired. */
-    ForwardedService(Binding binding, Supplier<Forwarder.@Nullable Wanted> wanted, Host host) {
-        this.service = binding.service();
-        this.binding = binding;
-        this.policy = binding.policy();
+    ForwardedService(Service service, Supplier<Forwarder.@Nullable Wanted> wanted, Host host) {
+        this.service = service;
         this.wanted = wanted;
         this.host = host;
         this.figures = new ServiceFigures(service);
@@ -181,7 +181,11 @@ final class ForwardedService {
                     sessions.restore(Forwarder.now());
                 });
             }
-            if (needsRulesFirst(binding)) {
+            if (enforced == null && awaitsFirstChecks()) {
+                // An earlier process's endpoints stay until then, so its access list must stay too.
+                return;
+            }
+            if (binding != null && needsRulesFirst(binding)) {
                 if (formerAccess == null && enforced != null) {
                     formerAccess = enforced.listener().access();
                 }
@@ -205,6 +209,15 @@ final class ForwardedService {
         installation.installRules(policy.withFormerAccess(formerAccess));
         enforced = binding;
         steer();
+    }
+
+    private boolean awaitsFirstChecks() {
+        Pool current = pool();
+        return current != null && current.awaitsChecks() && !current.canServe();
+    }
+
+    private String poolName() {
+        return binding == null ? "-" : binding.pool().name();
     }
 
     private boolean steersToFormerEndpoints() {
@@ -262,7 +275,7 @@ final class ForwardedService {
         return other.id != id
                 && other.loaded
                 && other.policy.sessions() != null
-                && other.binding.pool().name().equals(binding.pool().name());
+                && other.poolName().equals(poolName());
     }
 
     private void closeOnDown(Set<InetSocketAddress> down) throws IOException {
@@ -321,7 +334,9 @@ final class ForwardedService {
 
     /** Passes on what the kernel has counted since the last call. */
     void count(InForce active) {
-        figures.bind(binding, active);
+        if (binding != null) {
+            figures.bind(binding, active);
+        }
         whenAttached("cannot read the counters", () -> figures.add(targets.count(), census.carried(), Forwarder.now()));
     }
 
@@ -362,7 +377,9 @@ final class ForwardedService {
     ServiceState state(FlowExchange exchange) {
         long omitted = flows.omitted() + sessions.omitted();
         return new ServiceState(
-                binding,
+                service,
+                binding == null ? "-" : binding.listener().name(),
+                poolName(),
                 installation.hasRules(),
                 policy.retired(),
                 census,

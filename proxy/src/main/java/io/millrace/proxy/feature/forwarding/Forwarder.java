@@ -108,9 +108,10 @@ final class Forwarder {
         steer();
     }
 
-    /** Installs the rules, and waits for that. */
-    void apply() {
+    /** Installs the rules, and waits for that. The {@code adopted} services of an earlier process finish their flows. */
+    void apply(List<Service> adopted) {
         await(flowThread, () -> {
+            adopted.forEach(this::add);
             reconcile();
             wake();
         });
@@ -142,19 +143,14 @@ final class Forwarder {
                 && hadPeers == cluster.caughtUp();
     }
 
-    /** Leaves the tables of the active configuration in the kernel. */
+    /** Leaves the tables in the kernel. */
     void close() {
         if (closed) {
             return;
         }
         closed = true;
         await(steeringThread, () -> {});
-        await(flowThread, () -> {
-            services.entrySet()
-                    .removeIf(each -> !wanted.containsKey(each.getKey())
-                            && each.getValue().remove());
-            closeSockets();
-        });
+        await(flowThread, this::closeSockets);
         steeringThread.shutdown();
         flowThread.shutdown();
     }
@@ -260,8 +256,7 @@ final class Forwarder {
                 .removeIf(each -> !next.containsKey(each.getKey())
                         && (each.getValue().finished() || next.keySet().stream().anyMatch(each.getKey()::sameSocket))
                         && each.getValue().remove());
-        next.forEach((service, each) -> services.computeIfAbsent(
-                service, unused -> new ForwardedService(each.binding(), () -> wanted.get(service), host)));
+        next.forEach((service, each) -> add(service).configure(each.binding()));
         services.values().forEach(ForwardedService::install);
         if (!services.isEmpty()) {
             steer();
@@ -273,6 +268,11 @@ final class Forwarder {
             timer = null;
             closeSockets();
         }
+    }
+
+    private ForwardedService add(Service service) {
+        return services.computeIfAbsent(
+                service, unused -> new ForwardedService(service, () -> wanted.get(service), host));
     }
 
     private @Nullable Pool pool(Service service) {

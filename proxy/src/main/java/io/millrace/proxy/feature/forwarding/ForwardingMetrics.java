@@ -72,7 +72,7 @@ record ForwardingMetrics(ForwardingPart part, Service service, String listener) 
 
     private ToDoubleFunction<ForwardingPart> read(ToDoubleFunction<ForwardedAddress> value) {
         return from -> from.states().stream()
-                .filter(state -> state.binding().service().equals(service))
+                .filter(state -> state.service().equals(service))
                 .map(ForwardedAddress::of)
                 .mapToDouble(value)
                 .sum();

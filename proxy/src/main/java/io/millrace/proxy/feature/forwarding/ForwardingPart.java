@@ -111,18 +111,19 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     }
 
     private synchronized void apply() {
-        if (active) {
-            findLeftovers();
-            leftovers.remove(
-                    listeners, service -> wanted.containsKey(service) || (forwarder != null && forwarder.has(service)));
+        if (!active) {
+            return;
         }
+        findLeftovers();
+        List<Service> adopted = leftovers.removeUnused(
+                listeners, service -> wanted.containsKey(service) || (forwarder != null && forwarder.has(service)));
         watchHost();
-        if (active && forwarder == null && !wanted.isEmpty()) {
+        if (forwarder == null && !(wanted.isEmpty() && adopted.isEmpty())) {
             forwarder = new Forwarder(node, owner());
             forwarder.follow(wanted);
         }
-        if (active && forwarder != null) {
-            forwarder.apply();
+        if (forwarder != null) {
+            forwarder.apply(adopted);
         }
     }
 
@@ -187,11 +188,11 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
         List<Service> services =
                 ForwardingConfig.bindings(next).stream().map(Binding::service).toList();
         return states().stream()
-                .filter(state -> !services.contains(state.binding().service())
-                        && services.stream().anyMatch(state.binding().service()::sameSocket))
-                .map(state -> "listener " + state.binding().listener().name()
+                .filter(state ->
+                        !services.contains(state.service()) && services.stream().anyMatch(state.service()::sameSocket))
+                .map(state -> "listener " + state.listener()
                         + ": the change between nat and direct would reset the connections to "
-                        + state.binding().service() + " (" + state.flows().open() + " now)")
+                        + state.service() + " (" + state.flows().open() + " now)")
                 .toList();
     }
 

@@ -44,7 +44,7 @@ record ForwardingReport(
             @JsonPropertyDescription("Whether its rules are in the kernel")
             boolean active,
 
-            @JsonPropertyDescription("Whether a reload removed it, and it only finishes its flows")
+            @JsonPropertyDescription("Whether the configuration no longer has it, and it only finishes its flows")
             boolean retired,
 
             @JsonPropertyDescription("Open flows whose last packet passed this node")
@@ -77,10 +77,10 @@ record ForwardingReport(
             @JsonPropertyDescription("An error of the last seconds; may be missing") @Nullable
             String failure) {
         static ForwardedAddress of(ServiceState state) {
-            Service service = state.binding().service();
+            Service service = state.service();
             return new ForwardedAddress(
-                    state.binding().listener().name(),
-                    state.binding().pool().name(),
+                    state.listener(),
+                    state.pool(),
                     IpLiteral.textWithPort(service.address()),
                     service.protocol(),
                     Words.word(service.mode()),

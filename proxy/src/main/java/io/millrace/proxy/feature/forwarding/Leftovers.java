@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,13 +74,28 @@ final class Leftovers {
         }
     }
 
-    /** Call it when the listeners are bound, and before their rules are installed. */
-    void remove(List<ListenerConfig> listeners, Predicate<Service> running) {
+    /** Call it when the listeners are bound, and before their rules are installed. Returns those with open connections. */
+    List<Service> removeUnused(List<ListenerConfig> listeners, Predicate<Service> running) {
         found.keySet().removeIf(running);
-        found.entrySet().removeIf(table -> removeIfStale(table.getKey(), table.getValue(), listeners));
+        List<Service> inUse = new ArrayList<>();
+        found.entrySet().removeIf(table -> removeIfStale(table.getKey(), table.getValue(), listeners, inUse));
+        return inUse;
     }
 
-    private static boolean removeIfStale(Service service, boolean owned, List<ListenerConfig> listeners) {
+    private static boolean hasConnections(Service service, Netlink netlink) throws IOException {
+        NftTable table = new NftTable(netlink, service);
+        if (!service.tcp() || table.fingerprint().rules() == 0) {
+            return false;
+        }
+        return service.mode() == Mode.NAT
+                ? !new Conntrack(netlink, service)
+                        .list(entry -> !entry.flow().isClosed(), 1)
+                        .isEmpty()
+                : !table.list("flows", 1).isEmpty();
+    }
+
+    private static boolean removeIfStale(
+            Service service, boolean owned, List<ListenerConfig> listeners, List<Service> inUse) {
         List<InetAddress> bound = listeners.stream()
                 .filter(listener -> (listener.protocol() != Protocol.UDP) == service.tcp() || listener.http3())
                 .flatMap(listener -> listener.binds().stream())
@@ -90,6 +106,10 @@ final class Leftovers {
                 bound.stream().anyMatch(ip -> ip.isAnyLocalAddress() && (service.ipv4() || ip instanceof Inet6Address));
         try (Netlink netlink = new Netlink()) {
             if (owned || bound.contains(service.address().getAddress()) || wildcard) {
+                if (hasConnections(service, netlink)) {
+                    inUse.add(service);
+                    return true;
+                }
                 Installation.remove(service, netlink);
                 LOG.info("forwarding {}: removed table {} of an earlier process", service, service.table());
                 return true;

@@ -36,6 +36,9 @@ record Policy(
     /** Stands in for {@code off}, so that abandoned flows expire. It is conntrack's default. */
     private static final long MAX_IDLE_MILLIS = TimeUnit.DAYS.toMillis(5);
 
+    /** For a retired service of an earlier process, whose settings are unknown. It has the default idle timeout. */
+    static final Policy ADOPTED = new Policy(null, null, TimeUnit.HOURS.toMillis(1), false, null, false, true);
+
     static Policy of(ListenerConfig listener, PoolConfig pool) {
         Duration idle = listener.protocol() == Protocol.UDP
                 ? listener.udp().idleTimeout()

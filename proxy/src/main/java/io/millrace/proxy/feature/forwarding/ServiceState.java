@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of one service.
  *
+ * @param listener its name; like that of the pool, "-" for a retired service of an earlier process
  * @param forwarding whether its rules are in the kernel
  * @param retired whether the configuration no longer has it, and it only finishes its flows
  * @param omitted how often a flow or session was not recorded, and so not copied, because a limit was reached
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record ServiceState(
-        ForwardingConfig.Binding binding,
+        Service service,
+        String listener,
+        String pool,
         boolean forwarding,
         boolean retired,
         FlowTracker.Census flows,

@@ -55,7 +55,7 @@ class FlowTakeoverIT {
             lab.stop(0);
             tcp.forEach(Client::close);
             Predicate<ServiceState> empty =
-                    state -> !state.binding().service().tcp() || state.flows().open() == 0;
+                    state -> !state.service().tcp() || state.flows().open() == 0;
             lab.await(1, empty);
             lab.start(0, preferringB(config));
             lab.await(0, empty);

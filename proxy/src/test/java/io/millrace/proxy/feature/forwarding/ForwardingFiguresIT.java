@@ -94,7 +94,7 @@ class ForwardingFiguresIT {
             lab.reload(0, config.replaceFirst("10.9.0.21:7000", "10.9.0.21:7001"));
             lab.await(
                     0,
-                    state -> !state.binding().service().equals(NAT4)
+                    state -> !state.service().equals(NAT4)
                             || !state.endpoints().get(0).inPool());
             assertThat(removed.inFlight()).isZero();
             await(node, 6, "endpoint.in.flight");

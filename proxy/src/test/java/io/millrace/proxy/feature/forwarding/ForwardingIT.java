@@ -83,8 +83,7 @@ class ForwardingIT {
                     .toList()) {
                 assertThat(response.get()).isEqualTo('b');
             }
-            lab.await(
-                    0, state -> state.binding().service().tcp() || state.flows().open() == 0);
+            lab.await(0, state -> state.service().tcp() || state.flows().open() == 0);
             expect(udp, 'b');
 
             // A client that gave up without a reset uses the same port again.
@@ -350,6 +349,42 @@ class ForwardingIT {
             lab.download(far.call(() -> lab.connect(TCP, 1, 'a')), 3);
             assertThat(lab.backends.get(0).machine.run("ip route get 10.7.0.1; ip route get fd00:7::1 from fd00:8::2"))
                     .containsSubsequence("mtu 1300", "mtu 1300");
+        }
+    }
+
+    @Test
+    void connectionsSurviveRestartsThatTurnForwardingOff(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, PLAIN);
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> forwarded = lab.connect(TCP, 1, 'a');
+            for (int restart = 0; restart < 2; restart++) {
+                lab.stop(0);
+                lab.start(0, preferringB(PLAIN).replaceAll("forwarding: \\w+", "forwarding: relay"));
+                lab.await(0, state -> state.retired() && state.flows().open() == 1);
+                lab.connect(TCP, 1, 'b');
+                expect(forwarded, 'a');
+            }
+            forwarded.forEach(Client::close);
+            Poll.until(
+                    () -> "no nat table",
+                    () -> !lab.hosts.get(0).run("nft list tables").contains("nat"));
+        }
+    }
+
+    @Test
+    void aRestartOpensNoFormerEndpointToNewlyAllowedClients(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, config(TCP, "access: { allow: [ 192.0.2.0/24 ] },", ""));
+            lab.stop(0);
+            lab.backends.get(1).machine.link(false);
+            lab.startUnready(
+                    0,
+                    PLAIN.replaceAll("\\{ name: a, .*role: backup,", "{ name: b,")
+                            .replace("timeout: 1s", "timeout: 10s"));
+            lab.connect(TCP, 1, '!');
+            lab.backends.get(1).machine.link(true);
+            lab.awaitNewClients(TCP, 'b');
         }
     }
 }

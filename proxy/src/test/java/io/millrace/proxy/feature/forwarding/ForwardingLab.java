@@ -116,11 +116,15 @@ final class ForwardingLab implements AutoCloseable {
 
     /** Starts a node, and waits until forwarding lets it be ready. */
     Node start(int host, String config) {
-        nodes.put(host, hosts.get(host).call(() -> Node.start(read(host, config))));
+        startUnready(host, config);
         Poll.until(
                 () -> part(host).unreadyReason() + " " + part(host).states(),
                 () -> part(host).unreadyReason() == null);
         return node(host);
+    }
+
+    void startUnready(int host, String config) {
+        nodes.put(host, hosts.get(host).call(() -> Node.start(read(host, config))));
     }
 
     void reload(int host, String config) {
@@ -167,7 +171,7 @@ final class ForwardingLab implements AutoCloseable {
                 Duration.ofSeconds(30),
                 () -> part(host).states().stream()
                         .filter(condition.negate())
-                        .map(state -> name(state.binding().service()) + " " + state.flows() + " " + state.failure())
+                        .map(state -> name(state.service()) + " " + state.flows() + " " + state.failure())
                         .toList()
                         .toString(),
                 () -> !part(host).states().isEmpty()
