@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -58,6 +59,11 @@ public final class ForwardingStudy implements Callable<Integer> {
     @Option(names = "--warmup", description = "Seconds of warm-up for the relay; the others get a tenth.")
     private int warmup = 8;
 
+    @Option(
+            names = "--settle",
+            description = "Seconds of light traffic first, while the JIT compiles the nodes' periodic work.")
+    private int settle;
+
     @Option(names = "--haproxy", paramLabel = "PATH", description = "The HAProxy program.")
     private String haproxy = "haproxy";
 
@@ -84,6 +90,7 @@ public final class ForwardingStudy implements Callable<Integer> {
             }
             return bed.on(Testbed.CLIENT, () -> {
                 Linux.pinThisThread(bed.proxyCore);
+                settle(bed, backends, routes);
                 for (Workload workload : workloads) {
                     study(bed, backends, workload, routes);
                 }
@@ -126,6 +133,23 @@ public final class ForwardingStudy implements Callable<Integer> {
         }
         if (route.copiesFlows()) {
             bed.awaitReady(route.secondHost());
+        }
+    }
+
+    private void settle(Testbed bed, Backends backends, Set<Route> routes) throws Exception {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(settle);
+        while (endNanos - System.nanoTime() > 0) {
+            for (Route route : routes.stream().filter(Route::copiesFlows).toList()) {
+                Exchanges load = new Exchanges(
+                        backends,
+                        Workload.MESSAGES,
+                        new InetSocketAddress(route.vip(), Testbed.PORT),
+                        route.source(bed));
+                load.run(5);
+                // Long enough for the connections to be copied.
+                Thread.sleep(250);
+                load.disconnect();
+            }
         }
     }
 
