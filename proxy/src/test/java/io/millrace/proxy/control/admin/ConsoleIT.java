@@ -142,7 +142,8 @@ public class ConsoleIT {
     @Test
     void tapsFromAPoolAndFromAProblemUntilTheDialogCloses() throws Exception {
         browser.run("document.querySelector('[aria-label=\"Tap pool shop\"]').click()");
-        browser.await("document.querySelector('.tapped li')?.textContent.match(/200 served.*attempt.*shop.127/)");
+        // The first request may have begun before the tap, and then has no recorded attempt.
+        browser.await("document.querySelectorAll('.tapped li')[1]?.textContent.match(/200 served.*attempt.*shop.127/)");
         browser.run("document.querySelector('dialog.tap').close()");
         traffic.close();
         for (RecordingBackend backend : List.of(one, two, backup)) {
