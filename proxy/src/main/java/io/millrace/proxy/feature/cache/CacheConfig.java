@@ -2,10 +2,12 @@ package io.millrace.proxy.feature.cache;
 
 import static io.millrace.proxy.feature.cache.Directives.ABSENT;
 
+import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -15,21 +17,44 @@ import org.jspecify.annotations.Nullable;
  * The {@code cache} policy. Each time applies to the responses that do not state their own.
  *
  * @param defaultTtl null if responses without a lifetime are not cached
+ * @param statusTtls the first that has a status takes the place of {@code defaultTtl}
+ * @param maxTtl also limits a stated lifetime, counted from the response's arrival; null for no limit
  * @param bypass a request that meets any of these is neither looked up nor stored
  */
 @NullMarked
 record CacheConfig(
         boolean isOff,
         @Nullable Duration defaultTtl,
+        List<StatusTtl> statusTtls,
+        @Nullable Duration maxTtl,
         Duration staleWhileRevalidate,
         Duration staleIfError,
         List<MatchConfig> bypass)
         implements PolicyConfig {
 
-    static final CacheConfig OFF = new CacheConfig(true, null, Duration.ZERO, Duration.ZERO, List.of());
+    static final CacheConfig OFF =
+            new CacheConfig(true, null, List.of(), null, Duration.ZERO, Duration.ZERO, List.of());
 
-    long lifetimeNanos(Freshness response) {
-        return nanos(response.lifetime(), defaultTtl == null ? Duration.ZERO : defaultTtl);
+    record StatusTtl(StatusRange statuses, Duration ttl) {}
+
+    /** The lifetime of a response that states none; null if it has none. */
+    @Nullable
+    Duration ttl(int status) {
+        for (int i = 0; i < statusTtls.size(); i++) {
+            if (statusTtls.get(i).statuses().contains(status)) {
+                return statusTtls.get(i).ttl();
+            }
+        }
+        return StoredResponse.isCacheableByDefault(status) ? defaultTtl : null;
+    }
+
+    long lifetimeNanos(int status, Freshness response) {
+        long lifetime = response.lifetime() == ABSENT
+                ? Objects.requireNonNullElse(ttl(status), Duration.ZERO).toNanos()
+                : TimeUnit.SECONDS.toNanos(response.lifetime());
+        return maxTtl == null
+                ? lifetime
+                : Math.min(lifetime, TimeUnit.SECONDS.toNanos(response.age()) + maxTtl.toNanos());
     }
 
     long whileRevalidateNanos(Freshness response) {
@@ -51,6 +76,10 @@ record CacheConfig(
         }
         return "cache: default-ttl " + (defaultTtl == null ? "none" : text(defaultTtl)) + ", stale-while-revalidate "
                 + text(staleWhileRevalidate) + ", stale-if-error " + text(staleIfError)
+                + statusTtls.stream()
+                        .map(each -> ", " + text(each.ttl()) + " for " + each.statuses())
+                        .collect(Collectors.joining())
+                + (maxTtl == null ? "" : ", max-ttl " + text(maxTtl))
                 + (bypass.isEmpty() ? "" : ", bypass " + bypassText());
     }
 

@@ -231,7 +231,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private boolean suits(StoredResponse response, long joinedNanos) {
         vary = response.variant.names();
         return fits(response)
-                && config.lifetimeNanos(response.freshness) > 0
+                && config.lifetimeNanos(response.status, response.freshness) > 0
                 && (response.timing.receivedNanos() - joinedNanos >= 0
                         || request.accepts(response.ageNanos(joinedNanos), response.leftNanos(config, joinedNanos)));
     }

@@ -1,7 +1,9 @@
 package io.millrace.proxy.feature.cache;
 
+import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.proxy.config.schema.KeepingOff;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.OffOr;
 import io.millrace.proxy.config.schema.Reading;
@@ -9,6 +11,7 @@ import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.PolicyConditions;
+import io.millrace.proxy.config.value.ProbeTypes;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
@@ -30,6 +33,25 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
             "such responses are not stored",
             "Lifetime of responses that state none, for requests without cookies or credentials");
 
+    private static final Key<List<Located<StatusRange>>> STATUS = Key.required(
+            "status",
+            new ListType<>("statuses or ranges", ProbeTypes.status(), 1, 64, true),
+            "Statuses that get this lifetime");
+
+    private static final Key<Duration> TTL = Key.required("ttl", Scalars.duration("0s", "365d"), "Their lifetime");
+
+    private static final Key<List<Located<Values>>> STATUS_TTL = Key.optional(
+            "status-ttl",
+            ListType.of("lifetimes", new Section(List.of(STATUS, TTL)), 1, 64),
+            "none",
+            "Replaces default-ttl for some statuses. The first entry with the status applies");
+
+    private static final Key<Duration> MAX_TTL = Key.optional(
+            "max-ttl",
+            Scalars.duration("0s", "365d"),
+            "no limit",
+            "Longest time for which a response stays fresh after it arrives, whatever it states");
+
     private static final Key<Duration> WHILE_REVALIDATE = Key.withDefault(
             "stale-while-revalidate",
             Scalars.duration("0s", "365d"),
@@ -47,7 +69,8 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
 
     private static final Key<Optional<Values>> CACHE = Key.optional(
             "cache",
-            new KeepingOff(new OffOr(new Section(List.of(DEFAULT_TTL, WHILE_REVALIDATE, IF_ERROR, BYPASS)))),
+            new KeepingOff(new OffOr(
+                    new Section(List.of(DEFAULT_TTL, STATUS_TTL, MAX_TTL, WHILE_REVALIDATE, IF_ERROR, BYPASS)))),
             "off; for a route, the listener's",
             "Cache the pool's responses as their headers allow (http only)");
 
@@ -60,10 +83,20 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
         return cache.map(on -> new CacheConfig(
                         false,
                         on.of(DEFAULT_TTL),
+                        statusTtls(on),
+                        on.of(MAX_TTL),
                         on.of(WHILE_REVALIDATE),
                         on.of(IF_ERROR),
                         PolicyConditions.build(on, BYPASS)))
                 .orElse(CacheConfig.OFF);
+    }
+
+    private static List<CacheConfig.StatusTtl> statusTtls(Values cache) {
+        return cache.items(STATUS_TTL).stream()
+                .map(Located::value)
+                .flatMap(entry -> entry.items(STATUS).stream()
+                        .map(status -> new CacheConfig.StatusTtl(status.value(), entry.of(TTL))))
+                .toList();
     }
 
     @Override
@@ -77,6 +110,8 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
         return new CacheConfig(
                 false,
                 route.defaultTtl(),
+                route.statusTtls(),
+                route.maxTtl(),
                 route.staleWhileRevalidate(),
                 route.staleIfError(),
                 Stream.concat(listener.bypass().stream(), route.bypass().stream())

@@ -178,7 +178,7 @@ final class FillStorage {
         HeaderLines headers = dated(HeaderLines.of(partial));
         Freshness freshness = freshness(headers);
         return storedVariant(sent, 200, headers, freshness) != null
-                && config.lifetimeNanos(freshness) > TimeUnit.SECONDS.toNanos(freshness.age())
+                && config.lifetimeNanos(200, freshness) > TimeUnit.SECONDS.toNanos(freshness.age())
                 && Conditions.completeLength(headers) <= store.memory.maxBodyBytes();
     }
 
@@ -201,7 +201,7 @@ final class FillStorage {
 
     /** Only a complete response shows that requests can wait for each other again: a body may still outgrow the cache. */
     void keep(StoredResponse complete) {
-        if (config.lifetimeNanos(complete.freshness) > 0) {
+        if (config.lifetimeNanos(complete.status, complete.freshness) > 0) {
             store.fills.unmark(request);
         }
         store.put(request.url(), complete, this::outdated);
@@ -237,7 +237,7 @@ final class FillStorage {
                 || !StoredResponse.storable(status, headers, freshness, config)) {
             return null;
         }
-        if (config.lifetimeNanos(freshness) == 0) {
+        if (config.lifetimeNanos(status, freshness) == 0) {
             // Each client has to validate it.
             store.fills.markUnshared(request, worker.nowNanos());
         }

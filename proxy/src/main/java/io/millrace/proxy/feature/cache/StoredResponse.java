@@ -15,10 +15,6 @@ final class StoredResponse {
     /** The objects of one entry, with its place in the index. */
     private static final int OBJECT_BYTES = 750;
 
-    /** Statuses that may be cached without a lifetime from the backend (RFC 9110 section 15.1). */
-    private static final Set<Integer> CACHEABLE_BY_DEFAULT =
-            Set.of(200, 203, 204, 300, 301, 308, 404, 405, 410, 414, 501);
-
     /** Statuses that judge one request, or answer its conditions. They would be wrong for the next client. */
     private static final Set<Integer> ABOUT_THE_REQUEST =
             Set.of(206, 304, 400, 401, 403, 406, 407, 408, 411, 412, 413, 415, 416, 417, 421, 429, 431);
@@ -54,9 +50,17 @@ final class StoredResponse {
         this.triedNanos = timing.receivedNanos() - PoolBreaker.RETRY_NANOS;
     }
 
+    /** Whether a status may be cached without a lifetime from the backend (RFC 9110 section 15.1). */
+    static boolean isCacheableByDefault(int status) {
+        return switch (status) {
+            case 200, 203, 204, 300, 301, 308, 404, 405, 410, 414, 501 -> true;
+            default -> false;
+        };
+    }
+
     /** Whether a response may be stored, and could ever be used (RFC 9111 section 3). */
     static boolean storable(int status, HeaderLines headers, Freshness freshness, CacheConfig config) {
-        boolean byDefault = CACHEABLE_BY_DEFAULT.contains(status);
+        boolean byDefault = isCacheableByDefault(status);
         if (!freshness.shareable()
                 || ABOUT_THE_REQUEST.contains(status)
                 || (!byDefault
@@ -66,8 +70,9 @@ final class StoredResponse {
             return false;
         }
         boolean permitted = freshness.lifetime() != Directives.ABSENT
-                || (byDefault && (config.defaultTtl() != null || freshness.isPublic()));
-        long usableNanos = config.lifetimeNanos(freshness)
+                || config.ttl(status) != null
+                || (byDefault && freshness.isPublic());
+        long usableNanos = config.lifetimeNanos(status, freshness)
                 + config.whileRevalidateNanos(freshness)
                 + config.ifErrorNanos(freshness);
         return permitted && (usableNanos > 0 || headers.has("ETag") || headers.has("Last-Modified"));
@@ -79,7 +84,7 @@ final class StoredResponse {
 
     /** What is left of its lifetime; 0 or less once it is stale. */
     long leftNanos(CacheConfig config, long nowNanos) {
-        return config.lifetimeNanos(freshness) - ageNanos(nowNanos);
+        return config.lifetimeNanos(status, freshness) - ageNanos(nowNanos);
     }
 
     boolean failedRecently(long nowNanos) {
