@@ -109,6 +109,42 @@ final class ImportCommandTest {
     }
 
     @Test
+    void theReportStartsWithWhatNeedsActionAndLinksToWhatAlwaysDiffers() throws IOException {
+        Run run = millrace("import", file("site", """
+                server {
+                    sendfile on;
+                    access_log /var/log/site.log;
+                    location / { return 444; }
+                    listen 8443 ssl;
+                    only_for_staff on;
+                }
+                """));
+        assertThat(run.err())
+                .startsWith("Refused, and could guard access")
+                .containsSubsequence(
+                        "only_for_staff", "To do before you switch:", "site:5 listen", "Ignored", "sendfile")
+                .containsOnlyOnce("MIGRATING.md#what-always-differs")
+                .doesNotContain("access_log");
+    }
+
+    @Test
+    void namesLineEndsThatWouldHideDirectives() throws IOException {
+        for (String source : new String[] {
+            "# site\nserver { listen 80; }\n", "allow ::1;\n# others\ndeny all;\n", "listen a\n bind :80\n", KEEPALIVED
+        }) {
+            Run run = millrace("import", file("lb", source.replace('\n', '\r') + "\n"));
+            assertThat(run.exitCode()).isEqualTo(2);
+            assertThat(run.err()).contains("lb has CR line ends");
+            assertThat(millrace("import", file("lb", source.replace('\n', '\u0085')))
+                            .err())
+                    .contains("U+0085 line ends");
+        }
+        assertThat(millrace("import", file("lb", "server {\rlisten 80;\rreturn 204;\r}\r"))
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
     void fromNamesTheSyntax() throws IOException {
         String vague = file("vague", "static_routes {\n}\n");
         assertThat(millrace("import", vague).err()).contains("--from");

@@ -38,25 +38,28 @@ public record ImportReport(
         return count(Outcome.REFUSED) + count(Outcome.REFUSED_GUARD);
     }
 
-    /** The report for standard error. It ends with the counts. */
+    /** The report for standard error. It starts with what needs action, and ends with the counts. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        if (!ignored.isEmpty()) {
-            lines.add("Ignored, because clients do not notice them: " + String.join(", ", ignored));
-        }
-        section(lines, "Translated with a difference:", Outcome.DIFFERENT);
-        section(lines, "Refused:", Outcome.REFUSED);
         section(
                 lines,
                 "Refused, and could guard access. The output fails `millrace check` until you delete its "
                         + UNRESOLVED_KEY + " key:",
                 Outcome.REFUSED_GUARD);
+        section(lines, "Refused:", Outcome.REFUSED);
         if (!hasListeners) {
             lines.add("The output has no listener. Import this together with the files that define what to serve.");
         }
+        section(lines, "To do before you switch:", Outcome.NEEDS_ACTION);
+        section(lines, "Translated with a difference:", Outcome.DIFFERENT);
+        if (!ignored.isEmpty()) {
+            lines.add("Ignored, because clients do not notice them: " + String.join(", ", ignored));
+        }
+        lines.add("What differs in every import is in the manual: docs/start/MIGRATING.md#what-always-differs");
         int total = counts.values().stream().mapToInt(Integer::intValue).sum();
         lines.add(total + (total == 1 ? " directive: " : " directives: ") + count(Outcome.TRANSLATED) + " translated, "
-                + count(Outcome.DIFFERENT) + " translated with a difference, " + count(Outcome.IGNORED) + " ignored, "
+                + (count(Outcome.DIFFERENT) + count(Outcome.NEEDS_ACTION)) + " translated with a difference, "
+                + count(Outcome.IGNORED) + " ignored, "
                 + refused() + " refused");
         return lines;
     }

@@ -8,6 +8,8 @@ public enum Outcome {
     IGNORED,
     TRANSLATED,
     DIFFERENT,
+    /** Translated with a difference, and the user has something to do before the switch. */
+    NEEDS_ACTION,
     REFUSED,
     /** Refused, and it could guard access. */
     REFUSED_GUARD

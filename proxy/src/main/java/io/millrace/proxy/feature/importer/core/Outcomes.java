@@ -76,7 +76,10 @@ final class Outcomes {
             add(directive, inherited == null ? Outcome.REFUSED_GUARD : inherited, inherited == null ? UNKNOWN : "");
         }
         Outcome own = worst(directive);
-        Outcome passedOn = own == Outcome.TRANSLATED || own == Outcome.DIFFERENT ? null : own;
+        Outcome passedOn = switch (own) {
+            case TRANSLATED, DIFFERENT, NEEDS_ACTION -> null;
+            case IGNORED, REFUSED, REFUSED_GUARD -> own;
+        };
         directive.children().forEach(child -> complete(child, passedOn, all));
     }
 

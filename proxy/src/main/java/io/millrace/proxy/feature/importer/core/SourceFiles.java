@@ -61,8 +61,22 @@ public final class SourceFiles {
         if (text.indexOf(0) >= 0) {
             throw new ImportException(name + " is not a text file");
         }
-        return new SourceFile(
-                name, text.substring(text.startsWith("\ufeff") ? 1 : 0).replace("\r\n", "\n"));
+        text = text.substring(text.startsWith("\ufeff") ? 1 : 0).replace("\r\n", "\n");
+        checkLineEnds(name, text.strip());
+        return new SourceFile(name, text);
+    }
+
+    /** All three programs end a line only at LF, so a comment or directive would swallow the lines after it. */
+    private static void checkLineEnds(Path name, String text) throws ImportException {
+        // To nginx a CR is white space, which does no harm without comments.
+        boolean crIsHarmless = text.contains(";\r") && !text.contains("#");
+        long lineFeeds = text.chars().filter(c -> c == '\n').count();
+        for (int end : new int[] {'\r', 0x85, 0x2028}) {
+            if (text.chars().filter(c -> c == end).count() > lineFeeds && !(end == '\r' && crIsHarmless)) {
+                throw new ImportException("%s has %s line ends (expected: LF or CRLF); convert it and import again"
+                        .formatted(name, end == '\r' ? "CR" : "U+%04X".formatted(end)));
+            }
+        }
     }
 
     /** Reads a file that a directive names; null unless it is a readable regular file, since a pipe could block. */

@@ -72,6 +72,23 @@ public final class Translation {
         outcomes.markGeneral(directive, difference);
     }
 
+    /** A difference that can break the site until the user acts, such as a file to create. It is reported early. */
+    public void needsAction(Directive directive, Mapping where, String whatToDo) {
+        outcomes.add(directive, Outcome.NEEDS_ACTION, whatToDo);
+        where.comment(shortPlace(directive) + " " + directive.name() + ": " + whatToDo);
+    }
+
+    /** As above, with the comment at the top of the file. */
+    public void needsAction(Directive directive, String whatToDo) {
+        outcomes.add(directive, Outcome.NEEDS_ACTION, whatToDo);
+        outcomes.markGeneral(directive, whatToDo);
+    }
+
+    /** A difference that nearly every import has. The manual must list it under "What always differs". */
+    public void alwaysDiffers(Directive directive) {
+        outcomes.add(directive, Outcome.DIFFERENT, "");
+    }
+
     /** Process tuning that clients do not notice. Also covers the directives in its block that get no outcome. */
     public void ignored(Directive directive) {
         outcomes.add(directive, Outcome.IGNORED, "");

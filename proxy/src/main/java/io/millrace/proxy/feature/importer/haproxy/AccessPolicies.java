@@ -129,7 +129,7 @@ final class AccessPolicies {
                     Mapping.of(
                             "basic",
                             Mapping.of("users-file", test.name()).put("realm", realm.find() ? realm.group(1) : null)));
-            out.differs(
+            out.needsAction(
                     line,
                     "passwords are not copied; add the users with `htpasswd -B " + test.name()
                             + " USER`. Failed logins get 401");

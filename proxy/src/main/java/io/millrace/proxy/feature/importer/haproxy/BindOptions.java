@@ -142,7 +142,7 @@ final class BindOptions {
                     .filter(entry -> !entry.matches(".*\\.(key|issuer|ocsp|sctl)"))
                     .toList();
             model.out()
-                    .differs(
+                    .needsAction(
                             line,
                             names.isEmpty()
                                     ? "no certificate was found in its directory; list the files in place of site.pem"

@@ -81,10 +81,7 @@ final class FrontendTranslator {
             new FrontendLimits(frontend, model).share(listeners.keySet());
         }
         if (http && !listeners.isEmpty()) {
-            out.differs(
-                    header,
-                    "backends get X-Forwarded-For, -Proto, -Host and X-Request-Id in place of a client's;"
-                            + " behind another proxy, set forwarded.trusted-proxies");
+            out.alwaysDiffers(header);
         }
         if (!http && !frontend.has("mode")) {
             frontend.matching("block|redirect|http-(request|response) .*")
@@ -100,7 +97,7 @@ final class FrontendTranslator {
         BindOptions options = new BindOptions(line, Words.from(words, 1), model);
         for (String text : (words.isEmpty() ? "" : words.get(0)).split(",", -1)) {
             if (text.matches("quic[46]@.*")) {
-                out.differs(line, "left out; to serve HTTP/3, add http3: on to the https listener");
+                out.needsAction(line, "left out; to serve HTTP/3, add http3: on to the https listener");
                 continue;
             }
             for (HaproxyAddress address : addresses(HaproxyAddress.parse(text))) {

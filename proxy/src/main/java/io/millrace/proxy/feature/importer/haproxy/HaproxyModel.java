@@ -100,7 +100,7 @@ final class HaproxyModel {
                     || line.name().matches("log|stats (auth|admin)|(pre)?setenv")) {
                 usable.add(line);
             } else if (line.name().matches(MAY_HAVE_UNSET)) {
-                out.differs(line, "the variable " + unset.group(1) + " has no value now; set it for Millrace");
+                out.needsAction(line, "the variable " + unset.group(1) + " has no value now; set it for Millrace");
                 usable.add(line);
             } else {
                 out.refusedGuard(line, "set the environment variable " + unset.group(1) + " and import again");

@@ -127,16 +127,13 @@ final class ListenerRouting {
             if (routes.stream()
                     .anyMatch(route ->
                             route.refuses() || Stream.of("auth", "rewrite").anyMatch(route.body()::has))) {
-                model.out()
-                        .differs(
-                                header,
-                                "a path such as //a or /b/../a gets 400 if it could evade a denial or a rewrite");
+                model.out().alwaysDiffers(header);
             }
         }
         if (routes.stream()
                 .anyMatch(route -> route.refuses()
                         || Stream.of("redirect", "auth", "rate-limit").anyMatch(route.body()::has))) {
-            model.out().differs(header, "errors and temporary redirects lack HAProxy's Cache-Control: no-cache");
+            model.out().alwaysDiffers(header);
         }
         NamedCache.write(routes);
         SharedTables.moveToListener(routes, keys);

@@ -117,7 +117,7 @@ final class PoolBalancing {
                                         options.contains("secure") || sameSite.equals("none") ? "always" : "never")
                                 .put("http-only", options.contains("httponly") ? null : false)
                                 .put("same-site", sameSite.isEmpty() ? null : sameSite)));
-        out.differs(
+        out.needsAction(
                 line,
                 pool,
                 "the cookie has new, signed values and SameSite; set secret-file to keep them over restarts");

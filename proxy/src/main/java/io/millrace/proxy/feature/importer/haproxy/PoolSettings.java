@@ -296,9 +296,9 @@ final class PoolSettings {
                         "check-port",
                         checkPort == 0 || checkPort == server.address().portNumber() ? null : checkPort);
         if (server.address().host().isEmpty()) {
-            out.differs(server.line(), pool, "127.0.0.1 stands for the address that the client connected to");
+            out.needsAction(server.line(), pool, "127.0.0.1 stands for the address that the client connected to");
         } else if (server.address().isHostName() && server.line().name().equals("server")) {
-            out.differs(server.line(), "every address of a host name becomes an endpoint, and follows DNS");
+            out.alwaysDiffers(server.line());
         }
         return endpoint.entries().size() == 1 ? address : endpoint;
     }

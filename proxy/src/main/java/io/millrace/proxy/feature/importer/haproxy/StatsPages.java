@@ -39,7 +39,7 @@ final class StatsPages {
                                 .anyMatch(bind -> bind.args().contains("verify")
                                         || bind.arg(0).contains("/")));
         for (ProxySection section : pages) {
-            out.differs(
+            out.needsAction(
                     Objects.requireNonNull(page(section)),
                     guarded
                             ? "the page was protected and is left out; for a console and /metrics, add admin with a token-file"

@@ -97,7 +97,7 @@ public final class KeepalivedDialect implements Dialect {
         out.translated(globals);
         for (Directive setting : globals.children()) {
             if (setting.name().equals("notification_email")) {
-                out.differs(setting, VrrpInstances.NO_MAIL);
+                out.needsAction(setting, VrrpInstances.NO_MAIL);
                 setting.children().forEach(out::translated);
             } else if (setting.name()
                     .matches(

@@ -115,14 +115,14 @@ final class VirtualServer {
         pool.put("transparent", isNat ? true : null);
         if (isDirect) {
             forwarded.addAll(addresses);
-            out.differs(
+            out.needsAction(
                     server,
                     listener,
                     "the node needs nftables and CAP_NET_ADMIN (Debian: /usr/share/millrace/enable-forwarding),"
                             + " and a cluster to copy connections; real servers keep the virtual address and their ARP settings");
             block.differ("ops", listener, "the datagrams from one client port stay with one endpoint");
         } else {
-            out.differs(
+            out.needsAction(
                     server,
                     pool,
                     isNat

@@ -43,7 +43,7 @@ final class VrrpInstances {
         }
         if (first == null) {
             first = vrrp;
-            out.differs(
+            out.needsAction(
                     instance,
                     vrrp,
                     "`millrace ha keepalived` writes VRRP version 3 without a password; switch all nodes together");

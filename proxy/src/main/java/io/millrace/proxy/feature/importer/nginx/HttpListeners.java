@@ -56,10 +56,7 @@ final class HttpListeners {
         }
         routes.writeTo(listener, deniedInPaths(socket));
         if (routes.protectsPaths()) {
-            out.differs(
-                    socket.listen(),
-                    "an ambiguous path such as //admin or /admin;x gets 400"
-                            + " if it could evade a route that denies or guards");
+            out.alwaysDiffers(socket.listen());
         }
     }
 
@@ -69,10 +66,7 @@ final class HttpListeners {
             Directive log = server.enabled("access_log");
             if (log != null) {
                 listener.child("access-log").put("to", "stdout").put("format", format);
-                out.differs(
-                        log,
-                        "each listener logs all its traffic to standard"
-                                + " output, in a built-in format; see access-log");
+                out.alwaysDiffers(log);
             }
         }
     }
@@ -120,11 +114,11 @@ final class HttpListeners {
                     boolean mayTestPath = !text.matches("(?s)[( ]*\\$(?:host\\b|http_|cookie_|arg_).*");
                     if (mayTestPath && text.matches("(?s).*\\.[*+][)$].*")) {
                         denied.add("\\n");
-                        out.differs(each, "a path with %0A gets 403");
+                        out.alwaysDiffers(each);
                     }
                     if (mayTestPath && text.matches("(?s).*\\\\[sS].*")) {
                         denied.add("\\v");
-                        out.differs(each, "a path with %0B gets 403");
+                        out.alwaysDiffers(each);
                     }
                 });
         return denied;

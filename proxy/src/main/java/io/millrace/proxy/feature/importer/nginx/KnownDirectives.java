@@ -164,7 +164,7 @@ final class KnownDirectives {
         } else if (TRANSLATED.matcher(name).matches()) {
             out.translated(directive);
             if (directive.args().stream().anyMatch(arg -> arg.matches("(?s).*\\$\\{[A-Z_].*"))) {
-                out.differs(
+                out.needsAction(
                         directive,
                         "has an environment variable that is not set here; set it for Millrace, which"
                                 + " expands it in addresses, names and headers, or set it and import again");

@@ -192,7 +192,7 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
         String host = address.substring(0, address.lastIndexOf(':'));
         String[] ports = address.substring(host.length() + 1).split("-", -1);
         if (listen.args().contains("quic") || listen.args().contains("http3")) {
-            out.differs(listen, "left out; to serve HTTP/3, add http3: on to the https listener");
+            out.needsAction(listen, "left out; to serve HTTP/3, add http3: on to the https listener");
         } else if (address.startsWith("unix:")) {
             return List.of(address);
         } else if (!host.isEmpty()

@@ -48,9 +48,9 @@ final class ListenerTls {
         }
         if (certificates.isEmpty()) {
             certificates.add(Mapping.of("certificate", "fullchain.pem").put("key", "privkey.pem"));
-            out.differs(socket.listen(), tls, "the input names no certificate; correct these file names");
+            out.needsAction(socket.listen(), tls, "the input names no certificate; correct these file names");
         } else if (certificates.size() > 1 && socket.servers().size() > 1) {
-            out.differs(socket.listen(), tls, "a certificate is chosen by the names in it, not by server_name");
+            out.alwaysDiffers(socket.listen());
         }
         Directive rejects = first.enabled("ssl_reject_handshake");
         if (rejects != null) {
@@ -84,7 +84,7 @@ final class ListenerTls {
         if (protocols != null
                 && (!protocols.args().contains("TLSv1.3")
                         || protocols.args().stream().anyMatch(name -> !name.matches("TLSv1\\.[23]")))) {
-            out.differs(protocols, "Millrace offers TLS 1.2 and 1.3");
+            out.alwaysDiffers(protocols);
         }
         if (clientAuths.size() > 1) {
             out.refusedGuard(

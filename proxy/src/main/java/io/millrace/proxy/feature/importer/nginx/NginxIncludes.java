@@ -112,7 +112,7 @@ final class NginxIncludes {
         } else if (SourceFiles.isPattern(include.arg(0)) && !dumped.isEmpty()) {
             out.translated(include);
         } else if (SourceFiles.isPattern(include.arg(0)) && hasDirectory) {
-            out.differs(include, "no file matches here; if some do on the server, import the output of nginx -T");
+            out.needsAction(include, "no file matches here; if some do on the server, import the output of nginx -T");
         } else {
             out.refusedGuard(
                     include, "cannot read the file; put it beside the input, or import the output of nginx -T");

@@ -233,10 +233,7 @@ final class Upstreams {
                     || NginxValues.option(server, "fail_timeout", "").matches("0s?")) {
                 pool.put("ejection", "off");
             } else {
-                out.differs(
-                        server,
-                        "a failing endpoint is avoided by Millrace's ejection and"
-                                + " connect backoff, not by max_fails and fail_timeout");
+                out.alwaysDiffers(server);
             }
         }
     }
