@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.headers;
 
+import com.google.re2j.Pattern;
 import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Operation;
 import io.millrace.proxy.traffic.policy.Escaping;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
@@ -15,6 +16,7 @@ import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header edits of a listener or route in one direction. They change the head in place, without allocation.
+ * The header edits of a listener or route in one direction. They change the head in place; only regular expressions
+ * allocate.
  *
  * <p>Request edits have the last word on the headers that Millrace generates, such as X-Forwarded-For: setting or
  * removing one stops it from being generated. Immutable.
@@ -33,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class HeaderEdits implements RequestEdit, ResponseFilter {
 
-    /** A removal by prefix leaves these alone; the configuration refuses them by name. */
+    private static final Pattern HYPHEN_ALIAS = Pattern.compile("[^A-Za-z0-9-]");
+
+    /** A removal by prefix or expression leaves these alone; the configuration refuses them by name. */
     private static final Set<FieldName> KEPT = EnumSet.of(
             FieldName.HOST,
             FieldName.CONTENT_LENGTH,
@@ -52,7 +57,9 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
             boolean prefix,
             List<FieldName> kinds,
             Template value,
-            @Nullable BitSet statuses) {}
+            @Nullable BitSet statuses,
+            @Nullable Pattern names,
+            ValueReplacer replacer) {}
 
     private final Edit[] edits;
     private final PolicyCounter applied;
@@ -61,16 +68,24 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
     HeaderEdits(HeaderEditsConfig config, String listener, PolicyScope scope) {
         this.edits = config.edits().stream().map(each -> edit(each, listener)).toArray(Edit[]::new);
         this.applied = scope.counter(config.key(), "applied");
-        this.needsRecord = config.edits().stream().anyMatch(each -> Template.needsRecord(each.value()));
+        this.needsRecord = config.edits().stream()
+                .flatMap(HeaderEditsConfig.Edit::templates)
+                .anyMatch(Template::needsRecord);
     }
 
     private static Edit edit(HeaderEditsConfig.Edit config, String listener) {
-        boolean prefix = config.name().endsWith("*");
-        String name = prefix ? config.name().substring(0, config.name().length() - 1) : config.name();
+        Pattern names = config.names();
+        boolean prefix = names == null && config.name().endsWith("*");
+        String name = names != null
+                ? "*"
+                : prefix ? config.name().substring(0, config.name().length() - 1) : config.name();
         String constant = name.toUpperCase(Locale.ROOT).replace('-', '_');
         List<FieldName> kinds = Arrays.stream(FieldName.values())
-                .filter(kind ->
-                        prefix ? kind.name().startsWith(constant) : kind.name().equals(constant))
+                .filter(kind -> names != null
+                        ? names.matcher(kind.name().replace('_', '-')).find()
+                        : prefix
+                                ? kind.name().startsWith(constant)
+                                : kind.name().equals(constant))
                 .toList();
         BitSet statuses = new BitSet();
         config.statuses().forEach(range -> statuses.set(range.first(), range.last() + 1));
@@ -80,7 +95,9 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
                 prefix,
                 kinds,
                 Template.of(config.value(), listener, Escaping.NONE),
-                statuses.isEmpty() ? null : statuses);
+                statuses.isEmpty() ? null : statuses,
+                names,
+                new ValueReplacer(HeaderName.of(name), config.replacements(), listener));
     }
 
     @Override
@@ -98,6 +115,10 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
                 continue;
             }
             edited = true;
+            if (edit.operation() == Operation.REPLACE) {
+                edit.replacer().apply(request, head);
+                continue;
+            }
             if (edit.operation() == Operation.REMOVE || edit.operation() == Operation.SET) {
                 remove(edit, head);
             }
@@ -115,6 +136,10 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
     public void apply(Request request) {
         RequestHead head = request.head();
         for (Edit edit : edits) {
+            if (edit.operation() == Operation.REPLACE) {
+                edit.replacer().apply(request, head);
+                continue;
+            }
             if (edit.name().kind() == FieldName.HOST && !edit.prefix()) {
                 TextBuffer host = edit.value().render(request);
                 head.rewriteHost(host.bytes(), host.length());
@@ -135,13 +160,23 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
 
     private static void remove(Edit edit, Head head) {
         for (int field = 0; field < head.fieldCount(); field++) {
-            boolean named = edit.prefix()
-                    ? edit.name().isPrefixOf(head, field)
-                    : edit.name().matchesAlias(head, field);
-            if (named && !KEPT.contains(head.kind(field))) {
+            if (covers(edit, head, field) && !KEPT.contains(head.kind(field))) {
                 head.drop(field);
             }
         }
+    }
+
+    private static boolean covers(Edit edit, Head head, int field) {
+        Pattern names = edit.names();
+        if (names == null) {
+            return edit.prefix()
+                    ? edit.name().isPrefixOf(head, field)
+                    : edit.name().matchesAlias(head, field);
+        }
+        int start = head.nameStart(field);
+        String name = new String(head.bytes(), start, head.nameEnd(field) - start, StandardCharsets.ISO_8859_1);
+        return names.matcher(name).find()
+                || names.matcher(HYPHEN_ALIAS.matcher(name).replaceAll("-")).find();
     }
 
     /** An empty value, which is also that of a removal, adds nothing. */

@@ -1,18 +1,21 @@
 package io.millrace.proxy.feature.policy.headers;
 
+import com.google.re2j.Pattern;
 import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.value.ValueTemplate;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The header edits of a listener or route in one direction.
  *
  * @param key {@code request-headers} or {@code response-headers}
- * @param edits in the order in which they apply: remove, set, default and add of each mapping in turn
+ * @param edits in the order in which they apply: remove, replace, set, default and add of each mapping in turn
  */
 @NullMarked
 record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
@@ -23,6 +26,7 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
     /** What an edit does. */
     public enum Operation {
         REMOVE,
+        REPLACE,
         SET,
         DEFAULT,
         ADD
@@ -32,8 +36,25 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
      * One edit. The name of a removal may end in {@code *}, and its value is empty.
      *
      * @param statuses of the responses that it applies to; empty for all
+     * @param names for a removal by regular expression, whose text is then the name
      */
-    public record Edit(Operation operation, String name, ValueTemplate value, List<StatusRange> statuses) {
+    public record Edit(
+            Operation operation,
+            String name,
+            ValueTemplate value,
+            List<StatusRange> statuses,
+            @Nullable Pattern names,
+            List<Replacement> replacements) {
+
+        Edit(Operation operation, String name, ValueTemplate value, List<StatusRange> statuses) {
+            this(operation, name, value, statuses, null, List.of());
+        }
+
+        Stream<ValueTemplate> templates() {
+            return Stream.concat(
+                    Stream.of(value),
+                    replacements.stream().flatMap(rule -> rule.to().stream()).map(Replacement.Piece::text));
+        }
 
         /** Without the value, which may be a credential. */
         @Override
@@ -53,7 +74,10 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
     @Override
     public String requestEdits() {
         return key.equals(REQUEST)
-                ? edits.stream().map(edit -> edit + " " + edit.value().text()).collect(Collectors.joining("\n"))
+                ? edits.stream()
+                        .map(edit -> edit + " " + edit.value().text()
+                                + (edit.replacements().isEmpty() ? "" : edit.replacements()))
+                        .collect(Collectors.joining("\n"))
                 : "";
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.headers;
 
+import com.google.re2j.Pattern;
 import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
@@ -12,6 +13,7 @@ import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.config.value.HeaderValuesType;
 import io.millrace.proxy.config.value.ProbeTypes;
+import io.millrace.proxy.config.value.RegexType;
 import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Edit;
 import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Operation;
@@ -32,6 +34,7 @@ public final class HeaderEditsSpec {
     private static final int MAX_REMOVALS = 64;
     private static final int MAX_GROUPS = 32;
     private static final int MAX_STATUS_RANGES = 32;
+    private static final ValueTemplate NO_VALUE = ValueTemplate.literal("");
     private static final HeaderEditsSpec REQUEST = new HeaderEditsSpec(ValueTemplate.Phase.REQUEST);
     private static final HeaderEditsSpec RESPONSE = new HeaderEditsSpec(ValueTemplate.Phase.RESPONSE);
 
@@ -41,9 +44,9 @@ public final class HeaderEditsSpec {
             "any",
             "Apply the edits of this mapping only to responses with such a status");
 
-    private static final Key<Values> REQUEST_KEY = Key.optional(
+    private static final Key<List<Located<Values>>> REQUEST_KEY = Key.optional(
             HeaderEditsConfig.REQUEST,
-            new Section(REQUEST.operations()),
+            new SectionOrList(new Section(REQUEST.operations()), MAX_GROUPS),
             "none",
             "Edits of the headers that backends get. On a route, off skips the listener's (http only)");
     private static final Key<List<Located<Values>>> RESPONSE_KEY = Key.optional(
@@ -57,6 +60,8 @@ public final class HeaderEditsSpec {
                     + " listener's (http only)");
 
     private final Key<List<Located<String>>> remove;
+    private final Key<List<Located<Pattern>>> removeRegex;
+    private final ReplaceSpec replace;
     private final Key<Map<String, ValueTemplate>> set;
     private final Key<Map<String, ValueTemplate>> orDefault;
     private final Key<Map<String, ValueTemplate>> add;
@@ -69,6 +74,13 @@ public final class HeaderEditsSpec {
                 ListType.of("header names", EditableHeaders.nameOrPrefix(request), 0, MAX_REMOVALS),
                 "none",
                 "Headers to remove first; a final * matches any rest of the name");
+        removeRegex = Key.optional(
+                "remove-regex",
+                ListType.of(
+                        "regular expressions", RegexType.of("a regular expression such as -debug$"), 0, MAX_REMOVALS),
+                "none",
+                "Also remove the headers in whose name one of these is found, in any case");
+        replace = new ReplaceSpec(phase);
         set = Key.optional(
                 "set",
                 new HeaderValuesType(EditableHeaders.name(false), phase, request),
@@ -79,15 +91,23 @@ public final class HeaderEditsSpec {
     }
 
     private List<Key<?>> operations() {
-        return List.of(remove, set, orDefault, add);
+        return List.of(remove, removeRegex, replace.key, set, orDefault, add);
     }
 
     private static boolean hasClaims(@Nullable Map<String, ValueTemplate> headers) {
         return headers != null && headers.values().stream().anyMatch(ValueTemplate::usesClaims);
     }
 
-    private boolean usesClaims(Values values) {
-        return Stream.of(set, orDefault, add).anyMatch(key -> hasClaims(values.of(key)));
+    private boolean usesClaims(List<Located<Values>> groups) {
+        return CrossChecks.present(groups).stream()
+                .anyMatch(group -> Stream.of(set, orDefault, add)
+                        .anyMatch(key -> hasClaims(group.value().of(key))));
+    }
+
+    private HeaderEditsConfig build(String key, List<Located<Values>> groups) {
+        return new HeaderEditsConfig(
+                key,
+                groups.stream().flatMap(group -> edits(group.value()).stream()).toList());
     }
 
     private List<Edit> edits(Values values) {
@@ -95,8 +115,15 @@ public final class HeaderEditsSpec {
                 values.items(STATUS).stream().map(Located::value).toList();
         List<Edit> edits = new ArrayList<>();
         for (Located<String> name : values.items(remove)) {
-            edits.add(new Edit(Operation.REMOVE, name.value(), ValueTemplate.literal(""), statuses));
+            edits.add(new Edit(Operation.REMOVE, name.value(), NO_VALUE, statuses));
         }
+        for (Located<Pattern> regex : values.items(removeRegex)) {
+            Pattern names = RegexType.ignoringCase(regex.value());
+            edits.add(new Edit(Operation.REMOVE, names.pattern(), NO_VALUE, statuses, names, List.of()));
+        }
+        replace.build(values)
+                .forEach(
+                        (name, rules) -> edits.add(new Edit(Operation.REPLACE, name, NO_VALUE, statuses, null, rules)));
         addAll(edits, Operation.SET, values.of(set), statuses);
         addAll(edits, Operation.DEFAULT, values.of(orDefault), statuses);
         addAll(edits, Operation.ADD, values.of(add), statuses);
@@ -114,19 +141,24 @@ public final class HeaderEditsSpec {
     }
 
     /** The policy {@code request-headers}. */
-    public static final class OfRequests extends PolicyType<Values, HeaderEditsConfig> {
+    public static final class OfRequests extends PolicyType<List<Located<Values>>, HeaderEditsConfig> {
 
         public OfRequests() {
             super(REQUEST_KEY, Phase.FORWARDING, Merge.ADD);
         }
 
         @Override
-        public HeaderEditsConfig build(Values values) {
-            return new HeaderEditsConfig(HeaderEditsConfig.REQUEST, REQUEST.edits(values));
+        public HeaderEditsConfig build(List<Located<Values>> groups) {
+            return REQUEST.build(HeaderEditsConfig.REQUEST, groups);
         }
 
         @Override
-        public void check(Located<Values> edits, Reading reading) {
+        public void check(Located<List<Located<Values>>> groups, Reading reading) {
+            CrossChecks.present(groups.value()).forEach(group -> checkGroup(group, reading));
+        }
+
+        private static void checkGroup(Located<Values> edits, Reading reading) {
+            REQUEST.replace.check(edits.value(), reading);
             for (Key<Map<String, ValueTemplate>> key : List.of(REQUEST.orDefault, REQUEST.add)) {
                 if (hasClaims(edits.value().of(key))) {
                     reading.refuse(
@@ -137,8 +169,8 @@ public final class HeaderEditsSpec {
         }
 
         @Override
-        public boolean usesClaims(Values values) {
-            return REQUEST.usesClaims(values);
+        public boolean usesClaims(List<Located<Values>> groups) {
+            return REQUEST.usesClaims(groups);
         }
 
         @Override
@@ -163,26 +195,23 @@ public final class HeaderEditsSpec {
 
         @Override
         public HeaderEditsConfig build(List<Located<Values>> groups) {
-            return new HeaderEditsConfig(
-                    HeaderEditsConfig.RESPONSE,
-                    groups.stream()
-                            .flatMap(group -> RESPONSE.edits(group.value()).stream())
-                            .toList());
+            return RESPONSE.build(HeaderEditsConfig.RESPONSE, groups);
         }
 
         @Override
         public boolean usesClaims(List<Located<Values>> groups) {
-            return CrossChecks.present(groups).stream().anyMatch(group -> RESPONSE.usesClaims(group.value()));
+            return RESPONSE.usesClaims(groups);
         }
 
         /** A status in a list item of its own would leave the next item's edits without a condition. */
         @Override
         public void check(Located<List<Located<Values>>> groups, Reading reading) {
             for (Located<Values> group : CrossChecks.present(groups.value())) {
+                RESPONSE.replace.check(group.value(), reading);
                 if (group.value().says(STATUS) && RESPONSE.operations().stream().noneMatch(group.value()::says)) {
                     reading.refuse(
                             group.spot(),
-                            "status without edits (expected: remove, set, default or add in the same mapping)");
+                            "status without edits (expected: remove, replace, set, default or add in the same mapping)");
                 }
             }
         }

@@ -24,6 +24,11 @@ final class HeaderEditsSpecTest {
             pool: p, response-headers: [ { status: 200 }, { remove: A } ] | status without edits
             pool: p, response-headers: [ remove ]                         | wrong type
             pool: p, response-headers: { sett: { A: b } }                 | did you mean "set"
+            pool: p, request-headers: { remove-regex: [ "(" ] }           | missing closing
+            pool: p, request-headers: { replace: [ { name: A, regex: a } ] }                  | "to"
+            pool: p, request-headers: { replace: [ { name: A, regex: a, to: $1 } ] }          | unknown group $1
+            pool: p, request-headers: { replace: [ { name: A, regex: a, to: "b\\nC: d" } ] }  | not valid
+            pool: p, request-headers: { replace: [ { name: Client-Cert, regex: a, to: b } ] } | writes Client-Cert
             """)
     void reportsAMistakeOnceWithItsPosition(String routeKeys, String message) {
         RouteActionsConfigTest.assertMistake(routeKeys, message);
