@@ -43,7 +43,7 @@ class ProxyProtocolUpstreamIT {
 
     @BeforeEach
     void start() throws IOException {
-        backend = RecordingBackend.start(ProxyHeaders.behind(BackendScript.ok("ok")));
+        backend = RecordingBackend.startForTwin(ProxyHeaders.behind(BackendScript.ok("ok")));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.millrace.proxy.testing;
 
+import io.millrace.proxy.cli.demo.FreePorts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,6 +56,11 @@ public final class RecordingBackend implements AutoCloseable {
     /** Behind TLS; its scripts and its record are of what is said inside. */
     public static RecordingBackend startTls(SSLContext tls, BackendScript script) throws IOException {
         return new RecordingBackend(InetAddress.getByName("127.0.0.1"), 0, tls, script);
+    }
+
+    /** On a port below the ephemeral range, so that no client holds it on the address of a {@link #twin}. */
+    public static RecordingBackend startForTwin(BackendScript script) throws IOException {
+        return new RecordingBackend(InetAddress.getByName("127.0.0.1"), FreePorts.next(), script);
     }
 
     /** On another address of this machine with the same port. */

@@ -43,7 +43,7 @@ class HostNamesIT {
     @BeforeEach
     void start() throws IOException {
         names = new NameServer();
-        one = RecordingBackend.start(BackendScript.ok("one"));
+        one = RecordingBackend.startForTwin(BackendScript.ok("one"));
         two = one.twin("127.0.0.2", BackendScript.ok("two"));
     }
 

@@ -34,7 +34,7 @@ class LocalhostIT {
     @ParameterizedTest
     @ValueSource(strings = {"http", "tcp"})
     void staysOneEndpointAndFollowsItsBackend(String protocol) throws Exception {
-        try (RecordingBackend ipv4 = RecordingBackend.start(closing("ipv4"));
+        try (RecordingBackend ipv4 = RecordingBackend.startForTwin(closing("ipv4"));
                 RecordingBackend ipv6 = ipv4.twin("::1", closing("ipv6"))) {
             ipv4.refuse();
             try (TestNode node = TestNode.start(config(protocol, CHECK, "localhost:" + ipv6.port()))) {
@@ -52,7 +52,7 @@ class LocalhostIT {
     @Test
     @ExpectedLog({"ENDPOINT_DOWN", "POOL_EMPTY", "PANIC_"})
     void theLiteralAddressHasNoFallbackUntilAReloadNamesLocalhost() throws Exception {
-        try (RecordingBackend ipv4 = RecordingBackend.start(closing("ipv4"));
+        try (RecordingBackend ipv4 = RecordingBackend.startForTwin(closing("ipv4"));
                 RecordingBackend ipv6 = ipv4.twin("::1", closing("ipv6"))) {
             ipv4.refuse();
             try (TestNode node = TestNode.start(config("tcp", CHECK, ipv4.address()))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -44,7 +45,7 @@ class MovedNameIT {
     void start() throws IOException {
         names = new NameServer(600);
         names.knows(NAME, "127.0.0.1");
-        before = RecordingBackend.start(BackendScript.ok("before"));
+        before = RecordingBackend.startForTwin(BackendScript.ok("before"));
         after = before.twin("127.0.0.2", BackendScript.ok("after"));
     }
 
@@ -102,7 +103,7 @@ class MovedNameIT {
     @Test
     @Tag("lab")
     void resolvesAgainWhenAUdpEndpointIsSilent() throws Exception {
-        try (UdpBackend silent = UdpBackend.start("before");
+        try (UdpBackend silent = UdpBackend.start("before", "127.0.0.1", FreePorts.next());
                 UdpBackend moved = UdpBackend.start("after", "127.0.0.2", silent.port());
                 TestNode node = TestNode.start(udp(moved));
                 UdpClient client = UdpClient.of(node.address("dns"))) {

@@ -53,7 +53,7 @@ class ProbesIT {
 
     @BeforeEach
     void start() throws IOException {
-        backend = RecordingBackend.start(BackendScript.ok("fine"));
+        backend = RecordingBackend.startForTwin(BackendScript.ok("fine"));
     }
 
     private Watched watched(String check) throws Exception {
