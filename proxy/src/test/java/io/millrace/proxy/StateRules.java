@@ -54,6 +54,7 @@ final class StateRules {
                         "SocketPermissions",
                         "OpenFile",
                         "FileSnapshot",
+                        "SpoolFile",
                         "DrillCommand");
     }
 

@@ -47,7 +47,7 @@ public final class EveryMeter implements AutoCloseable {
                     protocol: http
                     access-log: { to: %1$s/access.log }
                     routes:
-                      - { match: { host: "*.example.com", path: /v1/ }, pool: app, max-body: 1MiB }
+                      - { match: { host: "*.example.com", path: /v1/ }, pool: app, max-body: 1MiB, buffering: on }
                       - { match: { path: /jwt/ }, pool: app, auth: { jwt: { issuer: a, audience: a, keys: %1$s/a.pem } } }
                       - { pool: app, cache: on }
                   - name: secure

@@ -177,7 +177,12 @@ public final class Pool {
      * deployment may have replaced them all.
      */
     public Pool latest() {
-        Pool active = config.discovered() ? counters.limiter().activePool() : null;
+        return config.discovered() ? active() : this;
+    }
+
+    /** The version of this pool in the active configuration; this one if the pool has been removed. It takes a lock. */
+    public Pool active() {
+        Pool active = counters.limiter().activePool();
         return active == null ? this : active;
     }
 

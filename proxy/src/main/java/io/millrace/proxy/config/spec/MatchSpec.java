@@ -68,18 +68,16 @@ public final class MatchSpec {
             oneOrMore("expressions", RegexType.of("a regular expression such as ^/v[0-9]+/"), MAX_REGEXES),
             "any",
             "RE2 expression that is searched for in the path, without the query");
-    private static final Key<List<Located<String>>> METHOD = Key.optional(
-            "method",
-            oneOrMore(
-                    "methods",
-                    Scalars.text(
-                            "a method such as GET",
-                            MAX_NAME_LENGTH,
-                            "[A-Za-z][A-Za-z0-9_-]*",
-                            text -> text.toUpperCase(Locale.ROOT)),
-                    MAX_METHODS),
-            "any",
-            "Request method. GET does not include HEAD");
+    public static final ValueType<List<Located<String>>> METHODS = oneOrMore(
+            "methods",
+            Scalars.text(
+                    "a method such as GET",
+                    MAX_NAME_LENGTH,
+                    "[A-Za-z][A-Za-z0-9_-]*",
+                    text -> text.toUpperCase(Locale.ROOT)),
+            MAX_METHODS);
+    private static final Key<List<Located<String>>> METHOD =
+            Key.optional("method", METHODS, "any", "Request method. GET does not include HEAD");
     private static final Key<List<ValueMatch>> HEADERS = Key.optional(
             "headers",
             new ValueMatchesType(FieldsType.name(), true),

@@ -91,6 +91,11 @@ public final class StateDirectory {
         return path;
     }
 
+    /** Where files may be created that are unlinked at once, and so are no state; null if it cannot be written. */
+    public @Nullable Path scratchDirectory() {
+        return Files.isWritable(path) ? path : null;
+    }
+
     /** The failed writes and the rejected files, for the node's status. */
     public List<String> problems() {
         return users.values().stream()

@@ -62,6 +62,11 @@ public final class Course {
         answeredNanos = NOT_REACHED;
     }
 
+    /** The body has been buffered, which counts as receiving the request and not as time in the queue. */
+    public void buffered(long nowNanos) {
+        begunNanos = nowNanos;
+    }
+
     /** A connection to an endpoint is begun. */
     public void connecting(Tally to, long nowNanos) {
         endpoint = to;

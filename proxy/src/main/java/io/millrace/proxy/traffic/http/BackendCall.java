@@ -6,17 +6,21 @@ import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.LoadReporter;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.PoolTimeouts;
+import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.l4.Relay;
+import io.millrace.proxy.traffic.policy.Buffering;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +39,19 @@ public final class BackendCall {
     /*
      *   IDLE ──begin──> SEARCHING ──found──> SENT ──final head──> ANSWERING ──stop──> IDLE
      *                       ^──────retry──────┘
+     *
+     * A body that is buffered is read first, in BUFFERING.
      */
     private enum State {
         IDLE,
+        BUFFERING,
         SEARCHING,
         SENT,
         ANSWERING
     }
+
+    /** After a faster upload the pool counts as current, which saves small requests a lock. */
+    private static final long SLOW_UPLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     final Worker worker;
     final Passage passage = new Passage();
@@ -101,6 +111,47 @@ public final class BackendCall {
 
     /** The session and the hash key are read from {@code unedited}, which is the request's head unless it is a fetch. */
     void begin(Pool chosen, RequestHead unedited, long nowNanos) {
+        Buffering policy = request.plan().forwarding().buffering();
+        // Any client can claim gRPC, so only a pool that can carry it gets a stream.
+        if (policy == null
+                || policy.requestBytes() == 0
+                || downstream.requestComplete()
+                || (mayUseHttp2(chosen) && speaksGrpc())) {
+            beginSearch(chosen, unedited, nowNanos);
+            return;
+        }
+        pool = chosen;
+        state = State.BUFFERING;
+        recorder.pool(chosen);
+        sender.openBuffer(policy);
+        exchange.tap.waitFor("request_body", chosen);
+        exchange.armIdle();
+        if (head().expectContinue()) {
+            head().dropExpect();
+            exchange.responder.sendContinue();
+        }
+    }
+
+    private static boolean mayUseHttp2(Pool pool) {
+        return pool.upstreamProtocol() == UpstreamProtocol.H2
+                || (pool.upstreamProtocol() == UpstreamProtocol.AUTO && pool.tlsOrNull() != null);
+    }
+
+    /** Whether the body is being read, and no endpoint has been picked. */
+    boolean buffering() {
+        return state == State.BUFFERING;
+    }
+
+    /** The body is complete, or does not fit. A reload may have replaced the endpoints meanwhile. */
+    void endBuffering() {
+        long nowNanos = worker.nowNanos();
+        exchange.tap.finishStep(null);
+        exchange.arm(PoolTimeouts.NEVER.toNanos());
+        recorder.course().buffered(nowNanos);
+        beginSearch(nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS ? pool() : pool().active(), head(), nowNanos);
+    }
+
+    private void beginSearch(Pool chosen, RequestHead unedited, long nowNanos) {
         RequestHead head = request.head();
         pool = chosen;
         state = State.SEARCHING;
@@ -236,7 +287,8 @@ public final class BackendCall {
         state = State.SENT;
         passage.requests(EndpointErrors.pathHash(request.head()));
         recorder.sending(taken.endpoint(), passage.sentNanos());
-        if (downstream.requestComplete()) {
+        RequestBuffer buffer = sender.buffer();
+        if (buffer == null && downstream.requestComplete()) {
             sampling.onSent();
         }
         load.onConnected(passage.sentNanos());
@@ -244,12 +296,21 @@ public final class BackendCall {
         if (sentBody.begun()) {
             sentBody.repeat(taken, worker.allocator());
         }
+        if (buffer != null) {
+            buffer.prepareAttempt();
+        }
         exchange.armIdle();
+        sender.sendBuffered();
+    }
+
+    /** Whether a retry, or a stream that the endpoint refuses, could need the body again. */
+    boolean maySendAgain() {
+        return upstream().multiplexed() || repeats.keepsBody();
     }
 
     /** The search has come to something in a turn of its own: if that is a way, what has come of the request since goes out. */
     void sendRest() {
-        if (state == State.SENT) {
+        if (state == State.SENT || state == State.BUFFERING) {
             downstream.resumeRequest();
             sender.flushRequest();
         }
@@ -265,6 +326,9 @@ public final class BackendCall {
     /** The final response has begun, and there will be no retry. */
     void onAnswering() {
         state = State.ANSWERING;
+        if (sender.sentAll()) {
+            sender.closeBuffer();
+        }
         exchange.armIdle();
     }
 
@@ -287,6 +351,7 @@ public final class BackendCall {
 
     public void onUpstreamWritable() {
         exchange.moved();
+        sender.sendBuffered();
         downstream.resumeRequest();
     }
 
@@ -318,7 +383,7 @@ public final class BackendCall {
     // ---- time and ends
 
     boolean awaitsHead() {
-        return state == State.SENT && downstream.requestComplete();
+        return state == State.SENT && sender.sentAll();
     }
 
     boolean answering() {
@@ -340,10 +405,16 @@ public final class BackendCall {
     public boolean exemptFromBodyRate() {
         return switch (state) {
             case IDLE -> exchange.respondsLocally() || (request.hasHead() && speaksGrpc());
+            case BUFFERING -> false;
             case SEARCHING -> speaksGrpc();
             case SENT -> speaksGrpc() && upstream != null && upstream.multiplexed();
             case ANSWERING -> true;
         };
+    }
+
+    /** What it means that nothing has moved for {@link #idleNanos}. */
+    Failure idleFailure() {
+        return buffering() && sender.wantsRequestData() ? Failure.BODY_TIMEOUT : Failure.STALLED;
     }
 
     /** The response head is late. */
@@ -421,10 +492,12 @@ public final class BackendCall {
 
     /** Gives up the search and the connection, which {@code reuse} keeps for the next request. Harmless when idle. */
     void stop(boolean reuse) {
-        if (state == State.IDLE) {
+        boolean searched = state != State.IDLE && state != State.BUFFERING;
+        state = State.IDLE;
+        sender.closeBuffer();
+        if (!searched) {
             return;
         }
-        state = State.IDLE;
         sampling.end();
         sentBody.drop();
         repeats.stopWaiting();
@@ -442,7 +515,8 @@ public final class BackendCall {
     }
 
     void addTo(Footprint footprint) {
-        footprint.add(sentBody.heldBytes());
+        RequestBuffer buffer = sender.buffer();
+        footprint.add(sentBody.heldBytes() + (buffer == null ? 0 : buffer.heldBytes()));
         search.finder.measure(footprint);
         if (upstream != null) {
             upstream.measure(footprint);

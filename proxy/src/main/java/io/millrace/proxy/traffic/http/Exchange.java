@@ -102,8 +102,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     private Subrequest subrequest;
     private Interception interception;
 
-    /** The trailers of a complete body whose end waits for the response's rate: empty for none, null at other times. */
+    /** The trailers of a complete body whose end waits for its rate or its buffer: empty for none, null at other times. */
     private byte[] delayedEnd;
+
+    /** The idle timeout meanwhile, which stays what it was while the backend was sending. */
+    private long delayedIdleNanos;
 
     /** The timeout of the whole request; 0 for none. */
     private long requestNanos;
@@ -317,18 +320,29 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** The response's rate has let more of the body go. */
     void onRateTurn() {
         moved();
+        advanceResponse();
+    }
+
+    /** Sends what waits of the response. Then reads on from its source, or ends it. */
+    void advanceResponse() {
+        responder.drain();
         byte[] trailers = delayedEnd;
         if (trailers == null && !responder.full()) {
-            onDownstreamWritable();
+            resumeSource();
         } else if (trailers != null && !responder.holdsData()) {
             complete(false, trailers.length == 0 ? null : trailers, trailers.length);
         }
     }
 
     public void onDownstreamWritable() {
-        if (responder.rateExhausted()) {
-            return;
+        if (responder.buffers()) {
+            advanceResponse();
+        } else if (!responder.rateExhausted()) {
+            resumeSource();
         }
+    }
+
+    private void resumeSource() {
         backend.resumeResponse();
         responder.resume();
         if (interception != null) {
@@ -462,6 +476,9 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     private long idleNanos() {
+        if (delayedEnd != null) {
+            return delayedIdleNanos;
+        }
         if (state == State.REDIRECTING) {
             return REDIRECT_BODY_NANOS;
         }
@@ -525,7 +542,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (backend.awaitsHead()) {
             backend.onHeadTimeout();
         } else {
-            fail(Failure.STALLED);
+            fail(backend.idleFailure());
         }
     }
 
@@ -598,6 +615,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         }
         responder.finish();
         if (responder.holdsData()) {
+            delayedIdleNanos = idleNanos();
             delayedEnd = trailers == null ? new byte[0] : Arrays.copyOf(trailers, trailersLength);
             state = State.RESPONDING;
             responder.closeSource();

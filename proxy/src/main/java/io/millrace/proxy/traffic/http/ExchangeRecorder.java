@@ -312,10 +312,13 @@ final class ExchangeRecorder {
         outcome.endpoint(null);
     }
 
-    void received(long bytes) {
+    /** Bytes that are {@code buffered} are reported later, when they can count for an endpoint too. */
+    void received(long bytes, boolean buffered) {
         course.received(bytes);
         outcome.uploaded(worker.coarseNanos());
-        worker.reports().moved(course);
+        if (!buffered) {
+            worker.reports().moved(course);
+        }
     }
 
     void sent(long bytes) {

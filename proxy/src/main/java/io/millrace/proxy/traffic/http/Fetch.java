@@ -97,7 +97,7 @@ public final class Fetch {
         }
         running().fetches.add(this);
         Forwarding edited = new Forwarding(
-                List.of(), route.bodyStages(), route.timeouts(), route.retries(), null, null, route.priority());
+                List.of(), route.bodyStages(), route.timeouts(), route.retries(), null, null, route.priority(), null);
         exchange.beginFetch("fetch", edited, pool, head, unedited, of);
     }
 

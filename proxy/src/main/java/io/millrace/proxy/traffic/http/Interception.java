@@ -173,6 +173,7 @@ public final class Interception {
     /** Sends the head of the client's own fetch. The fetch's timeouts go on, so this request needs none. */
     void relayHead(ResponseHead head, BodyFraming framing) {
         exchange.arm(PoolTimeouts.NEVER.toNanos());
+        responder.buffer(head);
         send(head, framing);
     }
 
@@ -215,6 +216,10 @@ public final class Interception {
         BodyFraming framing = head.framing(responder.toHead());
         endWait();
         exchange.onInterceptorResponding();
+        if (framing == BodyFraming.UNTIL_CLOSE) {
+            // A body of unknown length is still arriving, and holds its backend if the interceptor cannot store it all.
+            responder.buffer(head);
+        }
         send(head, framing == BodyFraming.UNTIL_CLOSE ? BodyFraming.CHUNKED : framing);
         http.giveBack(head);
         if (open && framing == BodyFraming.NONE) {

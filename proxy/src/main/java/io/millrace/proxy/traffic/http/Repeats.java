@@ -173,7 +173,10 @@ public final class Repeats implements Load.Waiter {
     }
 
     private boolean idempotent() {
-        return request.hasHead() && request.head().method().idempotent();
+        if (!request.hasHead()) {
+            return false;
+        }
+        return policy() == null ? request.head().method().idempotent() : policy().idempotent(request.head());
     }
 
     // ---- limits

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.policy.Buffering;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestBodyStage;
 import io.netty.buffer.ByteBuf;
@@ -29,6 +30,9 @@ public final class RequestSender {
 
     private int stageCount;
 
+    /** Null unless a part of the body is buffered, or will be. */
+    private @Nullable RequestBuffer buffer;
+
     RequestSender(BackendCall call, Exchange exchange) {
         this.call = call;
         this.exchange = exchange;
@@ -36,11 +40,37 @@ public final class RequestSender {
         this.recorder = exchange.recorder;
     }
 
+    void openBuffer(Buffering policy) {
+        buffer = new RequestBuffer(call, exchange, policy);
+    }
+
+    @Nullable
+    RequestBuffer buffer() {
+        return buffer;
+    }
+
+    void sendBuffered() {
+        if (buffer != null) {
+            buffer.send();
+        }
+    }
+
+    void closeBuffer() {
+        if (buffer != null) {
+            buffer.close();
+            buffer = null;
+        }
+    }
+
+    /** Whether nothing of the request is left to send to the current endpoint. */
+    boolean sentAll() {
+        return buffer == null ? exchange.downstream.requestComplete() : buffer.sent();
+    }
+
     void openStages() {
         List<RequestBodyStage.Factory> factories = request.plan().forwarding().bodyStages();
         for (int i = 0; i < factories.size(); i++) {
-            RequestBodyStage stage =
-                    factories.get(i).open(request, call.pool(), !exchange.downstream.requestComplete());
+            RequestBodyStage stage = factories.get(i).open(request, call.pool(), !sentAll());
             if (stage != null) {
                 if (stageCount == stages.length) {
                     stages = Arrays.copyOf(stages, factories.size());
@@ -53,34 +83,53 @@ public final class RequestSender {
     /** Whether {@link #requestData} may be called now; if not, the downstream's {@code resumeRequest} follows. */
     public boolean wantsRequestData() {
         UpstreamStream upstream = call.upstreamOrNull();
-        return upstream != null && upstream.writable();
+        return buffer != null ? !buffer.full() : upstream != null && upstream.writable();
     }
 
     /** Whether {@link #requestEnd} may be called now: the end needs a connection, but no room on it. */
     public boolean takesRequestEnd() {
-        return call.upstreamOrNull() != null;
+        return buffer != null || call.upstreamOrNull() != null;
     }
 
     /** The next {@code bytes} of the request's body in {@code source}, which remains the caller's. */
     public void requestData(ByteBuf source, int bytes) {
         exchange.moved();
-        recorder.received(bytes);
+        recorder.received(bytes, call.buffering());
         long totalBytes = recorder.course().bytesIn();
+        if (buffer == null) {
+            forward(source, bytes, totalBytes);
+        } else if (request.plan().forwarding().rejectsBody(request, totalBytes)) {
+            reject(source, bytes);
+        } else {
+            buffer.onData(source, bytes);
+        }
+    }
+
+    /** Passes bytes through the stages to the backend. They bring the body to {@code totalBytes}. */
+    void forward(ByteBuf source, int bytes, long totalBytes) {
         boolean accepted = true;
         for (int i = 0; accepted && i < stageCount; i++) {
             accepted = stages[i].onData(request, source, bytes, totalBytes);
         }
-        if (accepted && call.sentBody.onData(request, source, bytes, totalBytes)) {
+        if (accepted && (bufferKeepsBody() || call.sentBody.onData(request, source, bytes, totalBytes))) {
             call.upstream().requestData(source, bytes);
         } else {
-            source.skipBytes(bytes);
-            call.fail(Failure.BODY_TOO_LARGE);
+            reject(source, bytes);
         }
+    }
+
+    private void reject(ByteBuf source, int bytes) {
+        source.skipBytes(bytes);
+        call.fail(Failure.BODY_TOO_LARGE);
+    }
+
+    private boolean bufferKeepsBody() {
+        return buffer != null && buffer.keepsBody();
     }
 
     /** Lets the next {@code bytes} of the request's body come straight from {@code source}, where that is possible. */
     public void spliceRequest(TcpSocket source, long bytes) {
-        boolean allowed = call.upstreamOrNull() != null;
+        boolean allowed = buffer == null && call.upstreamOrNull() != null;
         for (int i = 0; allowed && i < stageCount; i++) {
             allowed = stages[i].allowSplice();
         }
@@ -92,21 +141,35 @@ public final class RequestSender {
     /** Counts body bytes that the kernel has spliced. */
     public void requestSpliced(long bytes) {
         exchange.moved();
-        recorder.received(bytes);
+        recorder.received(bytes, false);
     }
 
     /** Whether bytes of the request wait for the backend to take them. */
     public boolean requestBlocked() {
         UpstreamStream upstream = call.upstreamOrNull();
-        return upstream != null && upstream.blocked();
+        return buffer != null ? buffer.full() : upstream != null && upstream.blocked();
     }
 
     /** The request is complete. */
     public void requestEnd(byte @Nullable [] trailers, int trailersLength) {
+        if (buffer != null) {
+            buffer.onEnd(trailers, trailersLength);
+        } else {
+            endStages(trailers, trailersLength);
+            forwardEnd(trailers, trailersLength);
+        }
+    }
+
+    void endStages(byte @Nullable [] trailers, int trailersLength) {
         for (int i = 0; i < stageCount; i++) {
             stages[i].onBodyEnd(trailers, trailersLength);
         }
-        call.sentBody.onBodyEnd(trailers, trailersLength);
+        if (!bufferKeepsBody()) {
+            call.sentBody.onBodyEnd(trailers, trailersLength);
+        }
+    }
+
+    void forwardEnd(byte @Nullable [] trailers, int trailersLength) {
         call.upstream().requestEnd(trailers, trailersLength);
         call.passage.sent(call.worker.nowNanos());
         call.sampling.onSent();

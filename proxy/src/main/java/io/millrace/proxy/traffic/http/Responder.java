@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.policy.BodySource;
 import io.millrace.proxy.traffic.policy.BodyTransform;
+import io.millrace.proxy.traffic.policy.Buffering;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.InternalRedirect;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -32,6 +33,7 @@ final class Responder implements BodyTransform.Output {
 
     private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
     private static final HeaderName REQUEST_ID = HeaderName.of("X-Request-Id");
+    private static final byte[] CONTINUE = FieldLines.ascii("HTTP/1.1 100 Continue\r\n\r\n");
     private static final int TRANSFORMED_PIECE_BYTES = 16 * 1024;
 
     private final HttpWorker http;
@@ -46,6 +48,9 @@ final class Responder implements BodyTransform.Output {
 
     /** Null until a response has a rate. */
     private @Nullable ResponsePacer pacer;
+
+    /** Null until a response is buffered. It lies between the transform and the pacer. */
+    private @Nullable ResponseBuffer buffer;
 
     /** Set from a backend's internal redirect until the local response. Meanwhile the backend's body is dropped. */
     private InternalRedirect.@Nullable Target redirect;
@@ -74,6 +79,43 @@ final class Responder implements BodyTransform.Output {
         downstream.answerInterim(head);
     }
 
+    void sendContinue() {
+        ResponseHead head = http.takeResponseHead();
+        head.feed(CONTINUE, 0, CONTINUE.length);
+        head.advance();
+        downstream.answerInterim(head);
+        http.giveBack(head);
+        downstream.flushAnswer();
+    }
+
+    /** Applies the route's buffering to a body that a backend is sending. Call it before the head is edited. */
+    void buffer(ResponseHead head) {
+        Buffering policy = request.plan().forwarding().buffering();
+        if (policy != null && policy.responseBytes() > 0) {
+            if (buffer == null) {
+                buffer = new ResponseBuffer(exchange);
+            }
+            buffer.begin(policy, head);
+        }
+    }
+
+    boolean buffers() {
+        return buffer != null && buffer.active();
+    }
+
+    /** Sends stored bytes, as far as the client has room. */
+    void drain() {
+        if (buffer != null && buffer.active()) {
+            buffer.drain();
+        }
+    }
+
+    private void closeBuffer() {
+        if (buffer != null) {
+            buffer.close();
+        }
+    }
+
     private void hideRedirect(ResponseHead head) {
         if (request.plan().forwarding().internalRedirect() != null) {
             for (int field = head.find(InternalRedirect.HEADER);
@@ -90,6 +132,7 @@ final class Responder implements BodyTransform.Output {
         if (policy == null || head.find(InternalRedirect.HEADER) < 0) {
             return false;
         }
+        closeBuffer();
         redirect = policy.target(head);
         redirectCookie = cookie;
         return true;
@@ -264,6 +307,12 @@ final class Responder implements BodyTransform.Output {
     }
 
     private void writeBody(ByteBuf source, int bytes) {
+        if (buffer == null || !buffer.tryStore(source, bytes)) {
+            writeToClient(source, bytes);
+        }
+    }
+
+    void writeToClient(ByteBuf source, int bytes) {
         if (pacer != null && pacer.active()) {
             pacer.write(source, bytes);
         } else {
@@ -274,7 +323,7 @@ final class Responder implements BodyTransform.Output {
 
     /** Lets the next {@code bytes} of the body come straight from {@code source}, if nothing has to see them. */
     void splice(TcpSocket source, long bytes) {
-        if (transform == null && redirect == null && (pacer == null || !pacer.active())) {
+        if (transform == null && redirect == null && !buffers() && (pacer == null || !pacer.active())) {
             downstream.spliceAnswer(source, bytes);
         }
     }
@@ -308,13 +357,18 @@ final class Responder implements BodyTransform.Output {
         return downstream.throttled() || (pacer != null && pacer.waiting());
     }
 
-    /** Whether a part of the body still waits for the response's rate. */
+    /** Whether a part of the body still waits for the response's rate, or in its buffer. */
     boolean holdsData() {
-        return pacer != null && pacer.holdsData();
+        return (pacer != null && pacer.holdsData()) || (buffer != null && buffer.holdsData());
+    }
+
+    /** Whether the source of the body has to stop. */
+    boolean full() {
+        return (buffer != null && buffer.active()) ? buffer.full() : clientFull();
     }
 
     /** Whether the client's side has no room for more of the body, or its rate allows no more. */
-    boolean full() {
+    boolean clientFull() {
         if (rateExhausted()) {
             downstream.flushAnswer();
             return true;
@@ -355,6 +409,7 @@ final class Responder implements BodyTransform.Output {
 
     /** Frees what the response holds. Harmless if there is nothing. */
     void close() {
+        closeBuffer();
         forgetRedirect();
         if (pacer != null) {
             pacer.close();
@@ -388,6 +443,7 @@ final class Responder implements BodyTransform.Output {
     int heldBytes() {
         return (transform == null ? 0 : transform.heldBytes())
                 + (streamed == null ? 0 : streamed.heldBytes())
-                + (pacer == null ? 0 : pacer.heldBytes());
+                + (pacer == null ? 0 : pacer.heldBytes())
+                + (buffer == null ? 0 : buffer.heldBytes());
     }
 }

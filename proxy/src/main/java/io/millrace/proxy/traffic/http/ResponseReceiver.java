@@ -54,7 +54,7 @@ public final class ResponseReceiver {
      * and a step of a login must leave both connections usable for the next one.
      */
     public boolean mustAwaitBody(ResponseHead response) {
-        if (downstream.requestComplete()) {
+        if (call.sender.sentAll()) {
             return false;
         }
         boolean loginContinues = response.challengesConnection() && response.reusable() && call.logsIn();
@@ -85,6 +85,7 @@ public final class ResponseReceiver {
             return false;
         }
         call.onAnswering();
+        responder.buffer(response);
         if (!exchange.sendHead(response, framing, bind(response))) {
             exchange.complete(false, null, 0);
             return false;
@@ -139,7 +140,7 @@ public final class ResponseReceiver {
     }
 
     private boolean switchProtocols(ResponseHead response, ByteBuf rest) {
-        if (!call.upgradeRequested() || !response.hasUpgradeHeader() || !downstream.requestComplete()) {
+        if (!call.upgradeRequested() || !response.hasUpgradeHeader() || !call.sender.sentAll()) {
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
@@ -196,7 +197,7 @@ public final class ResponseReceiver {
         // client.
         boolean poolable = !call.pool().config().upstream().identifiesClient() && !call.upgradeRequested();
         boolean reuse = reusable
-                && downstream.requestComplete()
+                && call.sender.sentAll()
                 && (poolable || call.upstream().ownershipOrNull() != null);
         exchange.complete(reuse, trailers, trailersLength);
     }

@@ -59,8 +59,7 @@ final class SentBody implements RequestBodyStage {
     @Override
     public boolean onData(Request request, ByteBuf source, int count, long totalBytes) {
         begun = true;
-        boolean wanted = call.upstream().multiplexed() || call.repeats.keepsBody();
-        if (!wanted || !whole || length + count > MOST_BYTES) {
+        if (!call.maySendAgain() || !whole || length + count > MOST_BYTES) {
             drop();
             return true;
         }

@@ -19,7 +19,8 @@ public record Forwarding(
         @Nullable Retries retries,
         @Nullable Interceptor interceptor,
         @Nullable InternalRedirect internalRedirect,
-        Priority priority) {
+        Priority priority,
+        @Nullable Buffering buffering) {
 
     public static final Forwarding PLAIN = of(RouteTimeouts.INHERITED, Priority.NORMAL);
 
@@ -30,7 +31,17 @@ public record Forwarding(
 
     /** For a request that the proxy makes itself, which has no other policy. */
     public static Forwarding of(RouteTimeouts timeouts, Priority priority) {
-        return new Forwarding(List.of(), List.of(), timeouts, null, null, null, priority);
+        return new Forwarding(List.of(), List.of(), timeouts, null, null, null, priority, null);
+    }
+
+    /** See {@link RequestBodyStage.Factory#rejects}. */
+    public boolean rejectsBody(Request request, long totalBytes) {
+        for (int i = 0; i < bodyStages.size(); i++) {
+            if (bodyStages.get(i).rejects(request, totalBytes)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Applies the header edits. Call it once, after the session and hash keys have been read. */

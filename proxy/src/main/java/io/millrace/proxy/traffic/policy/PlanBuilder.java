@@ -20,6 +20,7 @@ public final class PlanBuilder {
     private @Nullable Action action;
     private RouteTimeouts timeouts = RouteTimeouts.INHERITED;
     private @Nullable Retries retries;
+    private @Nullable Buffering buffering;
     private @Nullable Interceptor interceptor;
     private @Nullable InternalRedirect internalRedirect;
     private Priority priority = Priority.NORMAL;
@@ -50,6 +51,10 @@ public final class PlanBuilder {
 
     public void retries(Retries retries) {
         this.retries = retries;
+    }
+
+    public void buffering(Buffering buffering) {
+        this.buffering = buffering;
     }
 
     public void priority(Priority priority) {
@@ -97,6 +102,6 @@ public final class PlanBuilder {
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {
-        return new Forwarding(edits, bodyStages, timeouts, retries, interceptor, internalRedirect, priority);
+        return new Forwarding(edits, bodyStages, timeouts, retries, interceptor, internalRedirect, priority, buffering);
     }
 }

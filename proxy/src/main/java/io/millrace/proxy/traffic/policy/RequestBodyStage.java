@@ -13,6 +13,11 @@ public interface RequestBodyStage {
         /** Called after the header edits, and before an endpoint of {@code pool} is picked. Returns null for none. */
         @Nullable
         RequestBodyStage open(Request request, Pool pool, boolean bodyFollows);
+
+        /** Whether a body that is being buffered, and has no stages yet, is too large with {@code totalBytes}. */
+        default boolean rejects(Request request, long totalBytes) {
+            return false;
+        }
     }
 
     /**

@@ -16,7 +16,7 @@ public final class Timeline {
     /** An attempt at an endpoint, or a wait. */
     public record StepReport(
             @JsonPropertyDescription(
-                    "attempt, or a wait: queue, connect_retry, retry_budget, first_check or cache_fill")
+                    "attempt, or a wait: request_body, queue, connect_retry, retry_budget, first_check or cache_fill")
             String kind,
 
             @JsonPropertyDescription("cache or auth; missing for the client's own request") @Nullable

@@ -54,6 +54,11 @@ final class Meaning {
         return upgrade;
     }
 
+    void replaceChunked(long length) {
+        chunked = false;
+        contentLength = length;
+    }
+
     boolean chunked() {
         return chunked;
     }

@@ -17,6 +17,8 @@ public final class RequestHead extends Head {
     private static final byte[] CONTINUE = Octets.ascii("100-continue");
 
     private static final HeaderName HOST = HeaderName.of("Host");
+    private static final HeaderName CONTENT_LENGTH = HeaderName.of("Content-Length");
+    private static final HeaderName EXPECT = HeaderName.of("Expect");
     private static final byte[] NO_BYTES = {};
     private static final int RETAINED_TARGET_BYTES = 2048;
 
@@ -213,6 +215,21 @@ public final class RequestHead extends Head {
             return BodyFraming.CHUNKED;
         }
         return contentLength() >= 0 ? BodyFraming.LENGTH : BodyFraming.NONE;
+    }
+
+    /** Forwards a chunked body, which has been read whole, with a Content-Length. */
+    public void replaceChunked(long length) {
+        meaning().replaceChunked(length);
+        add(CONTENT_LENGTH, Long.toString(length));
+    }
+
+    /** The proxy has sent 100 (Continue) itself, so the backend is not asked for one. */
+    public void dropExpect() {
+        expectContinue = false;
+        int field = find(EXPECT);
+        if (field != NONE) {
+            drop(field);
+        }
     }
 
     /** Whether the client may wait for 100 (Continue) before it sends the body; never without a body or in HTTP/1.0. */

@@ -31,7 +31,7 @@ final class OffKeysTest {
                     "admin: {}, node: { state-dir: state }, listeners: { name: l, bind: 80, protocol: http, pool: p }, pools: { name: p, endpoints: a:1 }"),
             entry("listeners", """
                     name: l, bind: 80, protocol: https, tls: { certificates: { certificate: a.pem } }, routes: { pool: p }, max-body: 1k, \
-                    rate-limit: { rate: 1/s }, concurrency-limit: { max: 1 }, auth: { forward: { pool: p } }, compression: on, cache: on, \
+                    rate-limit: { rate: 1/s }, concurrency-limit: { max: 1 }, auth: { forward: { pool: p } }, compression: on, cache: on, buffering: on, \
                     request-headers: { remove: A }, response-headers: { remove: A }"""),
             entry("listeners.tls", "certificates: { certificate: a.pem }"),
             entry("listeners.tls.client-auth", "mode: optional, ca: ca.pem"),
@@ -83,7 +83,9 @@ final class OffKeysTest {
             "group",
             "header",
             "host-regex",
+            "if-header",
             "method",
+            "methods",
             "name",
             "namespace",
             "networks",

@@ -22,6 +22,9 @@ record Backend(String name, Outages outages) {
 
     static final int PORT = 8000;
 
+    /** An upload of this size is echoed. */
+    static final int LARGE_BYTES = 5 << 20;
+
     static String host(String name) {
         return "127.0.1." + (ALL.indexOf(name) + 1);
     }
@@ -34,7 +37,7 @@ record Backend(String name, Outages outages) {
     }
 
     static String privateBody(String user, String nonce, String upload) {
-        return body(user + " " + nonce + " " + upload.hashCode());
+        return body(user + " " + nonce + " " + upload.hashCode()) + (upload.length() < LARGE_BYTES ? "" : upload);
     }
 
     void handle(HttpExchange exchange) throws IOException {

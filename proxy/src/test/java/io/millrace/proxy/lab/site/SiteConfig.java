@@ -23,6 +23,7 @@ final class SiteConfig {
                 bind: "$ADDRESS:443"
                 protocol: https
                 http3: on
+                buffering: on
                 tls: { acme: [ www.example.test ] }
                 access-log: { to: "$DISK/access.log", max-size: 16MiB, keep: 1 }
                 routes:
@@ -37,7 +38,11 @@ final class SiteConfig {
                     cache: on
                     auth: { jwt: { issuer: me, audience: shop, keys: "http://127.0.0.1:9000/keys" } }
                     request-headers: { set: { X-User: "%{claim.sub}" } }
-                  - { name: cart, match: { path: /cart }, pool: cart, priority: high }
+                  - name: cart
+                    match: { path: /cart }
+                    pool: cart
+                    priority: high
+                    response-rate: { rate: 100Mbit }
                   - name: limited
                     match: { path: /limited }
                     rate-limit: { by: { header: X-User }, rate: 1/m, burst: 20, scope: cluster }

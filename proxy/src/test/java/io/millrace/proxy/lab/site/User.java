@@ -92,7 +92,7 @@ final class User {
                     Connection.open(site.ca(), node.address, service == Service.RELAY ? "tcp" : PROTOCOLS.get(name));
         }
         String nonce = node.name + path + "/" + requests;
-        String upload = service == Service.CART ? nonce.repeat(1 + random.nextInt(200)) : "";
+        String upload = service == Service.CART ? upload(nonce) : "";
         List<String> headers = new ArrayList<>(List.of("x-nonce", nonce));
         headers.addAll(
                 service == Service.ACCOUNT
@@ -116,6 +116,12 @@ final class User {
                             .formatted(response.body().length(), firstLine(response), expected.length(), nonce));
         }
         return response;
+    }
+
+    /** Some uploads, and their responses, are buffered on disk. The HTTP/2 test client has no flow control for those. */
+    private String upload(String nonce) {
+        boolean large = PROTOCOLS.get(name).equals("http/1.1") && random.nextInt(12) == 0;
+        return nonce.repeat(large ? 1 + Backend.LARGE_BYTES / nonce.length() : 1 + random.nextInt(200));
     }
 
     private static String firstLine(Connection.Response response) {

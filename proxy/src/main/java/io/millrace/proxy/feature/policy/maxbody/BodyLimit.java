@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.maxbody;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The policy {@code max-body}. As a filter it checks Content-Length; as a stage, bodies of unknown length. */
 @NullMarked
-final class BodyLimit implements RequestFilter, RequestBodyStage {
+final class BodyLimit implements RequestFilter, RequestBodyStage, RequestBodyStage.Factory {
 
     private final long maxBytes;
     private final PolicyCounter rejected;
@@ -30,6 +31,11 @@ final class BodyLimit implements RequestFilter, RequestBodyStage {
     }
 
     @Override
+    public RequestBodyStage open(Request request, Pool pool, boolean bodyFollows) {
+        return this;
+    }
+
+    @Override
     public boolean onData(Request request, ByteBuf source, int bytes, long totalBytes) {
         return !rejects(request, totalBytes);
     }
@@ -40,7 +46,8 @@ final class BodyLimit implements RequestFilter, RequestBodyStage {
     }
 
     /** Whether a body of this size is too large, which is then counted. */
-    private boolean rejects(Request request, long bytes) {
+    @Override
+    public boolean rejects(Request request, long bytes) {
         if (bytes <= maxBytes) {
             return false;
         }

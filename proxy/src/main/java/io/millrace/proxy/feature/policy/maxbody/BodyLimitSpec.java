@@ -46,7 +46,7 @@ public final class BodyLimitSpec extends PolicyType<Long, BodyLimitConfig> {
         if (config.bytes() != BodyLimitConfig.UNLIMITED) {
             BodyLimit limit = new BodyLimit(config.bytes(), context.scope().counter("max-body", "rejected"));
             plan.filterRequests(limit);
-            plan.bodyStage((request, pool, bodyFollows) -> limit);
+            plan.bodyStage(limit);
         }
     }
 

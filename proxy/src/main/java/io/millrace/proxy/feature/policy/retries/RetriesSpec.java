@@ -3,9 +3,12 @@ package io.millrace.proxy.feature.policy.retries;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.MatchSpec;
+import io.millrace.proxy.config.value.FieldsType;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -28,9 +31,19 @@ public final class RetriesSpec extends PolicyType<Values, RetriesConfig> {
             "none",
             "Backend statuses to retry, such as [ 502, 503 ]. 504 includes the response-head timeout");
 
+    private static final Key<List<Located<String>>> METHODS = Key.optional(
+            "methods",
+            MatchSpec.METHODS,
+            "only idempotent ones",
+            "Further methods to retry, such as POST. Such a request may run twice. A body over 16KiB needs buffering");
+    private static final Key<String> IF_HEADER = Key.optional(
+            "if-header",
+            FieldsType.name(),
+            "none",
+            "Retry the listed methods only if the request has this header, such as Idempotency-Key");
     private static final Key<Values> KEY = Key.optional(
             "retries",
-            new Section(List.of(COUNT, STATUSES)),
+            new Section(List.of(COUNT, STATUSES, METHODS, IF_HEADER)),
             "2 after a lost connection",
             "Retries of idempotent requests. A route's settings replace the listener's (http only)");
 
@@ -42,12 +55,24 @@ public final class RetriesSpec extends PolicyType<Values, RetriesConfig> {
     public RetriesConfig build(Values retries) {
         return new RetriesConfig(
                 retries.of(COUNT),
-                retries.items(STATUSES).stream().map(Located::value).toList());
+                retries.items(STATUSES).stream().map(Located::value).toList(),
+                retries.items(METHODS).stream().map(Located::value).toList(),
+                retries.of(IF_HEADER));
+    }
+
+    @Override
+    public void check(Located<Values> retries, Reading reading) {
+        if (retries.value().says(IF_HEADER) && !retries.value().says(METHODS)) {
+            reading.refuse(
+                    retries.value().located(IF_HEADER).spot(),
+                    "if-header has no effect alone (expected: also methods, such as [ POST ])");
+        }
     }
 
     @Override
     public void compile(RetriesConfig config, PolicyContext context, PlanBuilder plan) {
-        plan.retries(new Retries(config.count(), config.statuses(), context.scope()));
+        plan.retries(
+                new Retries(config.count(), config.statuses(), config.methods(), config.ifHeader(), context.scope()));
     }
 
     @Override

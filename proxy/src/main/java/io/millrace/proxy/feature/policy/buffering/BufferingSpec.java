@@ -1,0 +1,102 @@
+package io.millrace.proxy.feature.policy.buffering;
+
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.schema.ConfigSchema;
+import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.config.schema.KeepingOff;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Keywords;
+import io.millrace.proxy.config.schema.OffOr;
+import io.millrace.proxy.config.schema.Quantities;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.traffic.policy.Buffering;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyScope;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/** The keys of the policy {@code buffering}. */
+@NullMarked
+public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingConfig> {
+    private static final long DEFAULT_BYTES = 1L << 30;
+    private static final String EXPECTED = "on, off or a size 1KiB..1024GiB such as 100MiB";
+    private static final ScalarType<Long> LIMIT = new ScalarType<>(
+            EXPECTED,
+            Set.of(Tag.INT, Tag.STR, Tag.BOOL),
+            ConfigSchema.anyOf(
+                    Keywords.schema(List.of("on", "off")),
+                    Scalars.size("1KiB", "1024GiB").form()),
+            BufferingSpec::limit);
+    private static final Key<Long> REQUEST = Key.withDefault(
+            "request",
+            LIMIT,
+            "on",
+            "How much of a request's body is read before an endpoint is chosen; on is 1GiB. The rest is streamed");
+    private static final Key<Long> RESPONSE = Key.withDefault(
+            "response",
+            LIMIT,
+            "on",
+            "How much of a response is stored for a slow client; on is 1GiB. The rest is streamed");
+    private static final Key<Optional<Values>> KEY = Key.optional(
+            "buffering",
+            new KeepingOff(new OffOr(new Section(List.of(REQUEST, RESPONSE)))),
+            "off; for a route, the listener's",
+            "Store bodies, so that slow clients hold no backend (http only)");
+
+    public BufferingSpec() {
+        super(KEY, Phase.FORWARDING, Merge.REPLACE);
+    }
+
+    private static long limit(String text) throws Refused {
+        if (Keywords.is(text, "off")) {
+            return 0;
+        }
+        return Keywords.is(text, "on")
+                ? DEFAULT_BYTES
+                : Scalars.inRange(Quantities.bytes(text, EXPECTED), 1024, 1L << 40, EXPECTED);
+    }
+
+    /** How many routes have buffering. */
+    static long routes(Config config) {
+        BufferingSpec type = Extensions.of(BufferingSpec.class).get(0);
+        return config.listeners().stream()
+                .flatMap(listener -> listener.routes().stream()
+                        .filter(route -> route.policies().mergedWith(listener.policies(), type) != null))
+                .count();
+    }
+
+    @Override
+    public BufferingConfig build(Optional<Values> buffering) {
+        return buffering
+                .map(on -> new BufferingConfig(on.of(REQUEST), on.of(RESPONSE)))
+                .orElse(new BufferingConfig(0, 0));
+    }
+
+    @Override
+    public void compile(BufferingConfig config, PolicyContext context, PlanBuilder plan) {
+        PolicyScope scope = context.scope();
+        plan.buffering(new Buffering(
+                config.requestBytes(),
+                config.responseBytes(),
+                context.part(BufferingPart.class).disk,
+                scope.counter(KEY.name(), "request"),
+                scope.counter(KEY.name(), "response"),
+                scope.counter(KEY.name(), "overflow")));
+    }
+
+    @Override
+    public List<String> habits() {
+        return List.of(
+                "listeners : proxybuffering|proxyrequestbuffering|httpbufferrequest : write buffering: on",
+                "pools : buffering : write buffering: on on the listener or route");
+    }
+}
