@@ -9,13 +9,11 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
-import io.millrace.bench.compare.host.CpuTime;
 import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -41,28 +39,10 @@ record ApiStudy(String name, String title, Door door) implements Study.OnFresh {
                 Server second = lab.launch("lb-2", lab.loadCore(), command, Map.of("BENCH_NODE", "2"), Map.of())) {
             String log = lab.file("lb-2.log").toString();
             second.millisUntil(() -> Proc.read(log).contains("listener api"), Duration.ofMillis(100));
-            compareRoutes(lab, server, header, lab.settings().warmupSecondsOf(contender));
-            return compareRoutes(lab, server, header, lab.settings().seconds());
+            RoutePair routes = new RoutePair(lab, server, door, List.of("-H", header));
+            routes.compare(lab.settings().warmupSecondsOf(contender));
+            return routes.compare(lab.settings().seconds());
         }
-    }
-
-    /** Loads each route for two halves of {@code seconds}, in an order that cancels a steady drift. */
-    private Measured compareRoutes(Lab lab, Server server, String header, int seconds) {
-        Wrk wrk = new Wrk(lab.loadCore());
-        int connections = lab.settings().connections();
-        Map<String, Long> errors = new HashMap<>();
-        List<String> paths = List.of("/plain", "/guarded", "/guarded", "/plain");
-        double[] rates = new double[paths.size()];
-        for (int i = 0; i < rates.length; i++) {
-            CpuTime before = Proc.cpuTime(server.pid());
-            Load load = wrk.run(server.port(door), paths.get(i), false, connections, (seconds + 1) / 2, "-H", header);
-            CpuTime used = Proc.cpuTime(server.pid()).minus(before);
-            rates[i] = load.completed() / used.seconds();
-            load.errors().forEach((kind, count) -> errors.merge(kind, count, Long::sum));
-        }
-        double plain = (rates[0] + rates[3]) / 2;
-        double guarded = (rates[1] + rates[2]) / 2;
-        return new Measured(Map.of(Figure.SHARE_OF_PLAIN, guarded / plain, Figure.PER_CPU_SECOND, guarded), errors);
     }
 
     /** Writes a new public key where the configuration expects it, and returns a token that it verifies. */

@@ -32,7 +32,8 @@ enum Door {
     API,
     SCRAPE,
     GOODPUT,
-    GOODPUT_TUNED;
+    GOODPUT_TUNED,
+    BUFFERING;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
@@ -46,7 +47,8 @@ enum Door {
         API("api-"),
         SCRAPE("scrape-"),
         GOODPUT("goodput-"),
-        GOODPUT_TUNED("goodput-");
+        GOODPUT_TUNED("goodput-"),
+        BUFFERING("buffering-");
 
         private final String templatePrefix;
 
@@ -69,6 +71,7 @@ enum Door {
             case TCP_CHECKS -> Group.TCP_CHECKS;
             case HTTP_CHECKS -> Group.HTTP_CHECKS;
             case SITES -> Group.SITES;
+            case BUFFERING -> Group.BUFFERING;
             case API -> Group.API;
             case SCRAPE -> Group.SCRAPE;
             case GOODPUT -> Group.GOODPUT;

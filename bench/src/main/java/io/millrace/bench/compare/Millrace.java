@@ -87,6 +87,9 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/backend/overload"))) {
             doors.addAll(Set.of(Door.GOODPUT, Door.GOODPUT_TUNED));
         }
+        if (Files.exists(tree.resolve("docs/traffic/BUFFERING.md"))) {
+            doors.add(Door.BUFFERING);
+        }
         return doors;
     }
 

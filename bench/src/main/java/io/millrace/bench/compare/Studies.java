@@ -35,6 +35,8 @@ final class Studies {
                     ContentStudy.BROWSER),
             new ContentStudy("cache-http1", "Cache hit of 8 KB, HTTP/1.1", Door.CACHE, "8k"),
             new ContentStudy("cache-h2", "Cache hit of 8 KB, HTTP/2 over TLS", Door.CACHE_TLS, "8k"),
+            new BufferingCostStudy("buffering-1k", "Buffered POST of 1 KB", Door.BUFFERING),
+            new UploadStudy("buffering-1m", "Buffered upload of 1 MB", Door.BUFFERING),
             new Throughput("http-keep-alive", "HTTP/1.1, keep-alive", Door.HTTP, "/", false, 1),
             new Throughput(
                     "http-policies",
