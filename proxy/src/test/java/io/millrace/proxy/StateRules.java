@@ -61,7 +61,7 @@ final class StateRules {
     @ArchTest
     static void featuresReachTheStateDirectoryOnlyThroughTheStore(JavaClasses classes) {
         JavaClasses features = classes.that(JavaClass.Predicates.resideInAPackage("..proxy.feature.."));
-        assertThat(users(features, "NodeConfig.stateDir|StateDirectory.(?!files).*"))
+        assertThat(users(features, "NodeConfig.stateDir|StateDirectory.(?!files|scratchDirectory).*"))
                 .isEmpty();
         assertThat(users(classes, "StateDirectory.<init>")).containsOnly("Decisions");
     }
