@@ -5,6 +5,7 @@ import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.tls.HstsConfig;
 import io.millrace.proxy.config.tls.ManagedNames;
 import io.millrace.proxy.config.tls.TicketConfig;
+import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.config.tls.UnknownNames;
 import java.time.Duration;
@@ -31,10 +32,37 @@ public record TlsConfig(
         TicketConfig tickets,
         ClientAuthConfig clientAuth,
         HstsConfig hsts,
-        ManagedNames managed) {
+        ManagedNames managed,
+        TlsAlgorithmLists algorithms) {
     public TlsConfig {
         certificates = List.copyOf(certificates);
         alpn = List.copyOf(alpn);
+    }
+
+    /** With all algorithms of the profile. */
+    public TlsConfig(
+            List<CertificateFiles> certificates,
+            UnknownNames unknownNames,
+            TlsProfile profile,
+            List<String> alpn,
+            Duration handshakeTimeout,
+            int maxHandshakes,
+            TicketConfig tickets,
+            ClientAuthConfig clientAuth,
+            HstsConfig hsts,
+            ManagedNames managed) {
+        this(
+                certificates,
+                unknownNames,
+                profile,
+                alpn,
+                handshakeTimeout,
+                maxHandshakes,
+                tickets,
+                clientAuth,
+                hsts,
+                managed,
+                TlsAlgorithmLists.ALL);
     }
 
     /** With certificates from files alone. */

@@ -18,6 +18,7 @@ import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.tls.HstsConfig;
 import io.millrace.proxy.config.tls.ManagedNames;
 import io.millrace.proxy.config.tls.TicketConfig;
+import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.config.tls.UnknownNames;
 import io.millrace.proxy.config.value.FileRef;
@@ -68,6 +69,10 @@ public final class TlsSpec {
             Scalars.oneOf(TlsProfile.class),
             "intermediate",
             "TLS versions and ciphers: modern is TLS 1.3 only, and intermediate adds TLS 1.2");
+    private static final Key<List<Located<String>>> CIPHERS = algorithmKey(
+            "ciphers", TlsAlgorithmLists.ALL.ciphers(), "Ciphers for TLS 1.2. TLS 1.3 always has all three");
+    private static final Key<List<Located<String>>> CURVES = algorithmKey(
+            "curves", TlsAlgorithmLists.ALL.curves(), "Groups for the key exchange, in order of preference");
     static final ListType<String> PROTOCOLS = new ListType<>(
             "protocols",
             Scalars.text(
@@ -143,6 +148,8 @@ public final class TlsSpec {
                     List.of(
                             UNKNOWN_NAMES,
                             PROFILE,
+                            CIPHERS,
+                            CURVES,
                             ALPN,
                             HANDSHAKE_TIMEOUT,
                             MAX_HANDSHAKES,
@@ -156,6 +163,17 @@ public final class TlsSpec {
                             .toList()));
 
     private TlsSpec() {}
+
+    private static Key<List<Located<String>>> algorithmKey(String name, List<String> all, String description) {
+        var one = Scalars.text("one of " + String.join(", ", all), 32, String.join("|", all), text -> text);
+        return Key.optional(name, ListType.of(name, one, 1, all.size()), String.join(", ", all), description);
+    }
+
+    private static List<String> algorithms(Values tls, Key<List<Located<String>>> key, List<String> all) {
+        return tls.says(key)
+                ? tls.items(key).stream().map(Located::value).distinct().toList()
+                : all;
+    }
 
     /** Null where TLS does not end. */
     static TlsConfig buildOrNull(Values tls, Values listener) {
@@ -173,7 +191,10 @@ public final class TlsSpec {
                         ticketsOrNull(tls.of(TICKETS)),
                         clientAuthOrNull(tls.of(CLIENT_AUTH)),
                         hstsOrNull(tls.of(HSTS)),
-                        source(tls).map(source -> source.managedNames(listener)).orElse(ManagedNames.NONE));
+                        source(tls).map(source -> source.managedNames(listener)).orElse(ManagedNames.NONE),
+                        new TlsAlgorithmLists(
+                                algorithms(tls, CIPHERS, TlsAlgorithmLists.ALL.ciphers()),
+                                algorithms(tls, CURVES, TlsAlgorithmLists.ALL.curves())));
     }
 
     /** The feature that supplies a listener's certificates. */

@@ -52,9 +52,9 @@ record CacheConfig(
         long lifetime = response.lifetime() == ABSENT
                 ? Objects.requireNonNullElse(ttl(status), Duration.ZERO).toNanos()
                 : TimeUnit.SECONDS.toNanos(response.lifetime());
-        return maxTtl == null
-                ? lifetime
-                : Math.min(lifetime, TimeUnit.SECONDS.toNanos(response.age()) + maxTtl.toNanos());
+        long limit = Math.min(
+                TimeUnit.SECONDS.toNanos(response.limit()), maxTtl == null ? Long.MAX_VALUE : maxTtl.toNanos());
+        return Math.min(lifetime, TimeUnit.SECONDS.toNanos(response.age()) + limit);
     }
 
     long whileRevalidateNanos(Freshness response) {

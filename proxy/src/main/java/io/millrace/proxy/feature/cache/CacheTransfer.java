@@ -74,7 +74,7 @@ final class CacheTransfer {
         String url = readText(in);
         int status = in.readInt();
         HeaderLines headers = HeaderLines.parse(TransferMessage.readBytes(in));
-        Freshness freshness = readFreshness(in);
+        Freshness freshness = readFreshness(in, headers);
         Variant variant = readVariant(in);
         long receivedNanos = in.readLong();
         long bodyBytes = in.readLong();
@@ -108,8 +108,15 @@ final class CacheTransfer {
         out.writeLong(freshness.ifError());
     }
 
-    private static Freshness readFreshness(DataInputStream in) throws IOException {
-        return new Freshness(true, in.readBoolean(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+    private static Freshness readFreshness(DataInputStream in, HeaderLines headers) throws IOException {
+        return new Freshness(
+                true,
+                in.readBoolean(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                Freshness.limit(headers, WallClock.source().instant()));
     }
 
     private static void writeVariant(DataOutputStream out, Variant variant) throws IOException {

@@ -4,6 +4,7 @@ import static io.millrace.proxy.feature.cache.Directives.ABSENT;
 
 import io.millrace.proxy.traffic.wire.DateText;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,9 +16,11 @@ import org.jspecify.annotations.NullMarked;
  * @param age its age on arrival
  * @param whileRevalidate for how long it may be served stale while it is refreshed
  * @param ifError for how long it may be served stale while the backend fails
+ * @param limit how long after its arrival it may stay fresh, by X-Accel-Expires
  */
 @NullMarked
-record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, long whileRevalidate, long ifError) {
+record Freshness(
+        boolean shareable, boolean isPublic, long lifetime, long age, long whileRevalidate, long ifError, long limit) {
 
     /** @param delaySeconds the time from the request to the response's head */
     static Freshness of(HeaderLines headers, Instant now, long delaySeconds) {
@@ -41,7 +44,22 @@ record Freshness(boolean shareable, boolean isPublic, long lifetime, long age, l
                 lifetime,
                 age,
                 staleSeconds(control, "stale-while-revalidate"),
-                staleSeconds(control, "stale-if-error"));
+                staleSeconds(control, "stale-if-error"),
+                limit(headers, now));
+    }
+
+    /** Applications written for nginx state a lifetime in seconds, or its end after "@". It only shortens ours. */
+    static long limit(HeaderLines headers, Instant now) {
+        long limit = Directives.MAX_SECONDS;
+        for (String value : Directives.split(headers.list("X-Accel-Expires"))) {
+            Instant sent = Objects.requireNonNullElse(DateText.parse(headers.list("Date"), now), now);
+            limit = Math.min(
+                    limit,
+                    value.startsWith("@")
+                            ? Directives.number(value.substring(1)) - sent.getEpochSecond()
+                            : Directives.number(value));
+        }
+        return limit;
     }
 
     private static long lifetime(Directives control, HeaderLines headers, long date, Instant now) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.net.tls.keys.Provider;
 import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
@@ -7,6 +8,7 @@ import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /**
  * Versions, ciphers and groups of the named profiles, and what else the contexts of both sides have in common.
@@ -16,8 +18,7 @@ import java.util.stream.Stream;
  */
 final class Profiles {
 
-    /** Post-quantum first: a client that offers it with a key share gets it in one round trip. */
-    static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
+    static final String[] GROUPS = TlsAlgorithmLists.ALL.curves().toArray(String[]::new);
 
     private static final List<String> TLS13 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
@@ -47,6 +48,17 @@ final class Profiles {
             builder.option(
                     OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
                     OpenSslCertificateCompressionConfig.newBuilder().build());
+        }
+    }
+
+    /** Narrows what {@link #settle} has set. */
+    static void restrict(SslContextBuilder builder, TlsProfile profile, TlsAlgorithmLists algorithms, Provider provider)
+            throws SSLException {
+        builder.ciphers(ciphers(profile).stream().filter(algorithms::allows).toList());
+        if (provider == Provider.BORINGSSL) {
+            builder.option(OpenSslContextOption.GROUPS, algorithms.curves().toArray(String[]::new));
+        } else if (!algorithms.curves().equals(TlsAlgorithmLists.ALL.curves())) {
+            throw new SSLException("tls.curves needs BoringSSL, and this node uses the JDK's TLS");
         }
     }
 

@@ -36,7 +36,9 @@ final class QuicContext {
         QuicSslContextBuilder builder = QuicSslContextBuilder.forServer(new Keys(), null)
                 .applicationProtocols("h3")
                 .earlyData(false)
-                .option(BoringSSLContextOption.GROUPS, Profiles.GROUPS)
+                .option(
+                        BoringSSLContextOption.GROUPS,
+                        config.algorithms().curves().toArray(String[]::new))
                 // Netty reports the SNI name only if it is mapped to a context.
                 .sni(name -> context());
         if (trust == null) {

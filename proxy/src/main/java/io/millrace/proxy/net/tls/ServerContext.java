@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.Provider;
@@ -50,7 +51,12 @@ final class ServerContext {
 
     /** What a context takes from the plan of its listener. */
     private record Settings(
-            TlsProfile profile, List<String> protocols, Provider provider, boolean tickets, ClientAuth clientAuth) {
+            TlsProfile profile,
+            TlsAlgorithmLists algorithms,
+            List<String> protocols,
+            Provider provider,
+            boolean tickets,
+            ClientAuth clientAuth) {
 
         static Settings of(ServerTls.Plan plan, Trust trustOrNull) {
             TlsConfig config = plan.config();
@@ -59,7 +65,12 @@ final class ServerContext {
                 clientAuth = config.clientAuth().required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
             }
             return new Settings(
-                    config.profile(), plan.protocols(), plan.provider(), config.tickets() != null, clientAuth);
+                    config.profile(),
+                    config.algorithms(),
+                    plan.protocols(),
+                    plan.provider(),
+                    config.tickets() != null,
+                    clientAuth);
         }
     }
 
@@ -71,6 +82,7 @@ final class ServerContext {
         Provider provider = settings.provider();
         SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain());
         Profiles.settle(builder, settings.profile(), settings.protocols(), provider);
+        Profiles.restrict(builder, settings.profile(), settings.algorithms(), provider);
         if (trustOrNull == null) {
             builder.trustManager(new NoTrust());
         } else {

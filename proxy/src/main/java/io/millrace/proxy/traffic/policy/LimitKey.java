@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.SourceKey;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.KeyOn;
 import io.millrace.proxy.config.value.KeyOnType;
@@ -48,6 +49,12 @@ public final class LimitKey {
             "source",
             "What has its own limit: each client address (IPv6 by /64), the whole route or listener, or each value of"
                     + " a header, cookie, query parameter or claim. A request without that value counts by its address");
+
+    public static final Key<String> GROUP = Key.optional(
+            "group",
+            Scalars.name("a group"),
+            "none",
+            "Count together with the limits of this group that have the same by (and rate), on any route or listener");
 
     private final String reason;
     private final boolean wholeRoute;

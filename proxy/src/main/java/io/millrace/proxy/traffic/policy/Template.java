@@ -165,7 +165,14 @@ public final class Template {
                 escaping.write(head.bytes(), head.pathEnd() + (field == LogField.QUERY ? 1 : 0), head.targetEnd(), out);
             }
         } else if (field == LogField.HOST && head.hostEnd() > head.hostStart()) {
+            int start = out.length();
             escaping.write(head.bytes(), head.hostStart(), head.hostEnd(), out);
+            byte[] written = out.bytes();
+            for (int i = start; i < out.length(); i++) {
+                if (written[i] >= 'A' && written[i] <= 'Z') {
+                    written[i] |= 0x20;
+                }
+            }
         } else if (field == LogField.HOST) {
             // HTTP/1.0 may have no Host; the address that the client connected to stands in.
             String address = IpLiteral.textWithPort(request.client().localAddress());

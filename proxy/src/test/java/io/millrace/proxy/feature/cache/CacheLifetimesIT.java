@@ -16,6 +16,7 @@ final class CacheLifetimesIT {
             status-ttl: [ { status: 200-599, ttl: 1h } ]                  | 403 | X: 1                        | 0
             status-ttl: [ { status: 200, ttl: 1h } ], max-ttl: 1h         | 200 | Cache-Control: max-age=600  | 600
             max-ttl: 10m                                                  | 200 | Cache-Control: max-age=9000 | 600
+            default-ttl: 1d                                               | 200 | X-Accel-Expires: 600        | 600
             max-ttl: 10m, default-ttl: 1d                                 | 200 | Age: 5000                   | 600
             max-ttl: 10m                                                  | 200 | X: 1                        | 0
             """)

@@ -4,10 +4,12 @@ import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.value.KeyOn;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A limit of {@code max} requests in progress for each key. */
 @NullMarked
-record ConcurrencyLimitConfig(KeyOn<LimitKey.By> by, int max) implements PolicyConfig {
+record ConcurrencyLimitConfig(
+        KeyOn<LimitKey.By> by, int max, @Nullable String group) implements PolicyConfig {
 
     @Override
     public Protection protection() {
@@ -16,6 +18,7 @@ record ConcurrencyLimitConfig(KeyOn<LimitKey.By> by, int max) implements PolicyC
 
     @Override
     public String describe() {
-        return "concurrency-limit: " + max + " at once, by " + LimitKey.describe(by.on(), by.name());
+        return "concurrency-limit: " + max + " at once, by " + LimitKey.describe(by.on(), by.name())
+                + (group == null ? "" : ", group " + group);
     }
 }

@@ -4,6 +4,10 @@ import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.control.Feature;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
@@ -14,13 +18,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** The keys of {@code concurrency-limit}. */
 @NullMarked
-public final class ConcurrencyLimitSpec extends PolicyType<Values, ConcurrencyLimitConfig> {
+public final class ConcurrencyLimitSpec extends PolicyType<Values, ConcurrencyLimitConfig> implements Feature {
     private static final Key<Integer> MAX = Key.required(
             "max", Scalars.whole(1, 10_000_000), "Requests in progress for each client or value, on this node");
 
     private static final Key<Values> KEY = Key.optional(
             "concurrency-limit",
-            new Section(List.of(LimitKey.BY, MAX)),
+            new Section(List.of(LimitKey.BY, MAX, LimitKey.GROUP)),
             "none",
             "Respond 429 to a client with too many requests in progress. On a route, off skips the listener's"
                     + " (http only)");
@@ -31,7 +35,7 @@ public final class ConcurrencyLimitSpec extends PolicyType<Values, ConcurrencyLi
 
     @Override
     public ConcurrencyLimitConfig build(Values limit) {
-        return new ConcurrencyLimitConfig(LimitKey.read(limit), limit.of(MAX));
+        return new ConcurrencyLimitConfig(LimitKey.read(limit), limit.of(MAX), limit.of(LimitKey.GROUP));
     }
 
     @Override
@@ -42,9 +46,16 @@ public final class ConcurrencyLimitSpec extends PolicyType<Values, ConcurrencyLi
     @Override
     public void compile(ConcurrencyLimitConfig config, PolicyContext context, PlanBuilder plan) {
         // Requests in progress also count against a changed maximum.
-        Slots slots = context.scope()
-                .keep(List.of(context.owner(), config.by()), Slots.class, () -> new Slots(new SecureRandom()));
+        Slots slots = config.group() != null
+                ? context.part(SlotGroups.class).find(List.of(config.group(), config.by()))
+                : context.scope()
+                        .keep(List.of(context.owner(), config.by()), Slots.class, () -> new Slots(new SecureRandom()));
         plan.filterRequests(new ConcurrencyLimiter(config, slots, context.scope()));
+    }
+
+    @Override
+    public FeaturePart start(NodeContext node) {
+        return new SlotGroups();
     }
 
     @Override

@@ -32,12 +32,14 @@ final class FileLookup {
     private final StaticConfig config;
     private final List<FilePath> index;
     private final @Nullable FilePath fallback;
+    private final @Nullable FilePath prefix;
     private final FileThreads threads;
 
     FileLookup(StaticConfig config, FileThreads threads) {
         this.config = config;
         this.index = config.index().stream().map(name -> checked("/" + name)).toList();
         this.fallback = config.fallback() == null ? null : checked(config.fallback());
+        this.prefix = config.stripPrefix() == null ? null : checked(config.stripPrefix());
         this.threads = threads;
     }
 
@@ -75,14 +77,9 @@ final class FileLookup {
 
     private LookupResult tryFind(@Nullable FilePath path, boolean redirects, long largeBytes, Worker worker)
             throws IOException {
-        List<DocumentRoot> roots = new ArrayList<>();
-        for (Path configured : config.roots()) {
-            DocumentRoot root = DocumentRoot.resolve(configured, config.followLinks());
-            if (root != null) {
-                roots.add(root);
-            }
-        }
-        Entry file = path == null ? null : first(roots, path);
+        List<DocumentRoot> roots = resolve(config.roots());
+        FilePath below = path == null || prefix == null ? path : path.below(prefix);
+        Entry file = below == null ? null : first(roots, below);
         if (file != null && file.attributes().isDirectory()) {
             file = firstFile(roots, file.relative(), index);
             // A directory without an index must not take its path away from the pool.
@@ -91,16 +88,40 @@ final class FileLookup {
             }
         }
         if (file == null && fallback != null) {
-            file = firstFile(roots, Path.of(""), List.of(fallback));
+            file = firstFile(
+                    config.fallbackRoot() == null ? roots : resolve(List.of(config.fallbackRoot())),
+                    Path.of(""),
+                    List.of(fallback));
         }
         return file == null ? new LookupResult(Outcome.MISSING) : open(file, largeBytes, worker);
     }
 
-    private static @Nullable Entry first(List<DocumentRoot> roots, FilePath path) throws IOException {
+    private List<DocumentRoot> resolve(List<Path> directories) throws IOException {
+        List<DocumentRoot> roots = new ArrayList<>();
+        for (Path configured : directories) {
+            DocumentRoot root = DocumentRoot.resolve(configured, config.followLinks());
+            if (root != null) {
+                roots.add(root);
+            }
+        }
+        return roots;
+    }
+
+    private @Nullable Entry first(List<DocumentRoot> roots, FilePath path) throws IOException {
         for (DocumentRoot root : roots) {
-            Entry found = root.find(path.relative(), path.name());
-            if (found != null && (!path.trailingSlash() || found.attributes().isDirectory())) {
-                return found;
+            Entry plain = root.find(path.relative(), path.name());
+            for (String suffix : config.suffixes()) {
+                FilePath name = path.plus(suffix);
+                if (name == null) {
+                    continue;
+                }
+                Entry found = name.equals(path) ? plain : root.find(name.relative(), name.name());
+                if (found != null
+                        && (suffix.equals("/")
+                                ? found.attributes().isDirectory()
+                                : found.attributes().isRegularFile() && !name.trailingSlash())) {
+                    return found;
+                }
             }
         }
         return null;

@@ -56,6 +56,31 @@ record FilePath(Path relative, String name, boolean trailingSlash) {
         return absolute.subpath(0, absolute.getNameCount());
     }
 
+    /** The path below these directories; null if it is elsewhere. */
+    @Nullable
+    FilePath below(FilePath prefix) {
+        if (relative.equals(prefix.relative)) {
+            return new FilePath(Path.of(""), "", trailingSlash);
+        }
+        return relative.startsWith(prefix.relative)
+                ? new FilePath(prefix.relative.relativize(relative), name, trailingSlash)
+                : null;
+    }
+
+    /** The path with a suffix such as .html or /index.html; null if it has no name to extend. */
+    @Nullable
+    FilePath plus(String suffix) {
+        if (suffix.isEmpty() || suffix.equals("/")) {
+            return this;
+        }
+        if (suffix.startsWith("/")) {
+            return new FilePath(relative.resolve(suffix.substring(1)), suffix.substring(1), false);
+        }
+        return trailingSlash || name.isEmpty()
+                ? null
+                : new FilePath(sibling(relative, name + suffix), name + suffix, false);
+    }
+
     FilePath withTrailingSlash(boolean slash) {
         return new FilePath(relative, name, slash);
     }

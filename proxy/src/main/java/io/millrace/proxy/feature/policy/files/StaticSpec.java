@@ -46,6 +46,26 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
             Scalars.text("a path below root such as /index.html", 1024, "(?:/" + FILE_NAME + ")+", path -> path),
             "none",
             "File to serve instead of 404, for a single-page application");
+    private static final Key<FileRef> FALLBACK_ROOT =
+            Key.optional("fallback-root", new FileType(), "root", "Directory that has the fallback");
+    private static final Key<List<Located<String>>> SUFFIXES = Key.optional(
+            "suffixes",
+            ListType.of(
+                    "suffixes",
+                    Scalars.text(
+                            "\"\", /, or an ending such as .html or /index.html",
+                            255,
+                            "(?:/|[./]" + FILE_NAME + ")?",
+                            text -> text),
+                    1,
+                    8),
+            "\"\" and /",
+            "What to append to the path; the first that exists is served. / stands for a directory with its index");
+    private static final Key<String> STRIP_PREFIX = Key.optional(
+            "strip-prefix",
+            Scalars.text("a path such as /static", 1024, "(?:/" + FILE_NAME + ")+", path -> path),
+            "none",
+            "Start of the path that is not part of the file's name. Unlike a rewrite, it does not apply to else");
     private static final Key<String> POOL =
             Key.required("pool", Scalars.name("a pool"), "Pool that gets these requests");
     private static final Key<Values> ELSE = Key.optional(
@@ -69,7 +89,18 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
     private static final Key<Values> STATIC = Key.optional(
             "static",
             new ShortForm<>(
-                    new Section(List.of(ROOT, INDEX, FALLBACK, ELSE, PRECOMPRESSED, FOLLOW_LINKS, OPTIONAL)), ROOT),
+                    new Section(List.of(
+                            ROOT,
+                            INDEX,
+                            SUFFIXES,
+                            STRIP_PREFIX,
+                            FALLBACK,
+                            FALLBACK_ROOT,
+                            ELSE,
+                            PRECOMPRESSED,
+                            FOLLOW_LINKS,
+                            OPTIONAL)),
+                    ROOT),
             "none",
             "Serve files from a directory");
 
@@ -90,7 +121,12 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
                 files.of(FALLBACK),
                 pools(files).stream().map(Located::value).findFirst().orElse(null),
                 files.of(PRECOMPRESSED),
-                files.of(FOLLOW_LINKS));
+                files.of(FOLLOW_LINKS),
+                files.says(FALLBACK_ROOT) ? files.of(FALLBACK_ROOT).path().toAbsolutePath() : null,
+                files.says(SUFFIXES)
+                        ? files.items(SUFFIXES).stream().map(Located::value).toList()
+                        : StaticConfig.DEFAULT_SUFFIXES,
+                files.of(STRIP_PREFIX));
     }
 
     @Override
@@ -102,6 +138,12 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
     public void check(Located<Values> files, Reading reading) {
         for (Located<FileRef> root : CrossChecks.present(files.value().items(ROOT))) {
             checkDirectory(root, files.value(), reading);
+        }
+        if (files.value().of(FALLBACK_ROOT) != null) {
+            checkDirectory(files.value().located(FALLBACK_ROOT), files.value(), reading);
+            if (!files.value().says(FALLBACK)) {
+                reading.refuse(files.spot(), Section.missing(FALLBACK));
+            }
         }
         if (files.value().says(FALLBACK) && files.value().says(ELSE)) {
             reading.refuse(

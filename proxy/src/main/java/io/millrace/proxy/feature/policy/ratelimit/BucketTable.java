@@ -39,6 +39,14 @@ final class BucketTable<B> {
                 .build();
     }
 
+    void grow(int maxKeys, long refillNanos) {
+        var size = buckets.policy().eviction().orElseThrow();
+        size.setMaximum(Math.max(size.getMaximum(), maxKeys));
+        var expiry = buckets.policy().expireAfterAccess().orElseThrow();
+        expiry.setExpiresAfter(
+                Duration.ofNanos(Math.max(expiry.getExpiresAfter().toNanos(), refillNanos)));
+    }
+
     B get(int kind, long key) {
         B bucket = buckets.getIfPresent(LOOKUP.get().set(kind, key));
         return bucket != null ? bucket : buckets.get(new Key().set(kind, key), create);

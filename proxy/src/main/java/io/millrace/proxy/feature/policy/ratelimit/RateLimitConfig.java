@@ -15,9 +15,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of the header, cookie, query parameter or claim; null for the other keys
  * @param burst how many requests a key that has been quiet may send at once
+ * @param group null if the limit counts alone
+ * @param delayAfter how many requests of a burst pass without a delay
  */
 @NullMarked
-record RateLimitConfig(By by, @Nullable String name, int requests, Duration period, int burst, int maxKeys, Scope scope)
+record RateLimitConfig(
+        By by,
+        @Nullable String name,
+        int requests,
+        Duration period,
+        int burst,
+        int maxKeys,
+        Scope scope,
+        @Nullable String group,
+        int delayAfter)
         implements PolicyConfig {
 
     /** Whose requests count together. */
@@ -32,8 +43,13 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
 
     /** What nodes must agree on to share the limit. It goes into their reports, so its form must never change. */
     String identity() {
+        return keyAndRate() + " " + burst;
+    }
+
+    /** What the limits of a group must agree on. */
+    String keyAndRate() {
         return by + " " + (by == By.HEADER && name != null ? name.toLowerCase(Locale.ROOT) : name) + " "
-                + intervalNanos() + " " + burst;
+                + intervalNanos();
     }
 
     /** The same with the limit's place. {@code route} is null for the listener's own limit. */
@@ -52,6 +68,8 @@ record RateLimitConfig(By by, @Nullable String name, int requests, Duration peri
         return "rate-limit: " + requests + " requests in "
                 + (period.toMillis() % 1000 == 0 ? period.toSeconds() + "s" : period.toMillis() + "ms") + ", burst "
                 + burst + ", by " + LimitKey.describe(by, name)
+                + (group == null ? "" : ", group " + group)
+                + (delayAfter < burst ? ", delayed after " + delayAfter : "")
                 + (scope == Scope.CLUSTER ? ", scope cluster" : "");
     }
 }

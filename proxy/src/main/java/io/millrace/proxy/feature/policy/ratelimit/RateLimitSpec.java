@@ -16,6 +16,7 @@ import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.feature.policy.ratelimit.RateLimitConfig.Scope;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import io.millrace.proxy.traffic.policy.LimitKey.By;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
@@ -48,6 +49,11 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
             "Sustained request rate");
     private static final Key<Integer> BURST = Key.optional(
             "burst", Scalars.whole(1, MAX_REQUESTS), "the number in rate", "Requests that may arrive at once");
+    private static final Key<Integer> DELAY_AFTER = Key.optional(
+            "delay-after",
+            Scalars.whole(1, MAX_REQUESTS),
+            "no delay",
+            "Requests of a burst that pass at once. The rest of it waits, and passes at the rate");
     private static final Key<Integer> MAX_KEYS = Key.withDefault(
             "max-keys",
             Scalars.whole(100, 10_000_000),
@@ -62,7 +68,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
 
     private static final Key<Values> KEY = Key.optional(
             "rate-limit",
-            new Section(List.of(LimitKey.BY, RATE, BURST, SCOPE, MAX_KEYS)),
+            new Section(List.of(LimitKey.BY, RATE, BURST, DELAY_AFTER, LimitKey.GROUP, SCOPE, MAX_KEYS)),
             "none",
             "Respond 429 to requests above a rate. On a route, off skips the listener's" + " (http only)");
 
@@ -87,11 +93,26 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
         Rate rate = limit.of(RATE);
         int burst = Objects.requireNonNullElse(limit.of(BURST), rate.requests());
         return new RateLimitConfig(
-                by.on(), by.name(), rate.requests(), rate.period(), burst, limit.of(MAX_KEYS), limit.of(SCOPE));
+                by.on(),
+                by.name(),
+                rate.requests(),
+                rate.period(),
+                burst,
+                limit.of(MAX_KEYS),
+                limit.of(SCOPE),
+                limit.of(LimitKey.GROUP),
+                Math.min(burst, Objects.requireNonNullElse(limit.of(DELAY_AFTER), burst)));
     }
 
     @Override
     public void check(Located<Values> limit, Reading reading) {
+        for (Key<?> local : List.of(DELAY_AFTER, LimitKey.GROUP)) {
+            if (limit.value().says(local) && limit.value().of(SCOPE) == Scope.CLUSTER) {
+                reading.refuse(
+                        limit.value().located(local).spot(),
+                        local.name() + " beside scope: cluster (expected: one of them)");
+            }
+        }
         Rate rate = limit.value().of(RATE);
         Integer burst = limit.value().of(BURST);
         if (rate != null

@@ -3,10 +3,12 @@ package io.millrace.proxy.feature.policy.ratelimit;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LimitKey;
 import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.Pause;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestFilter;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,7 +25,7 @@ final class RateLimiter implements RequestFilter {
 
     RateLimiter(RateLimitConfig config, Buckets buckets, PolicyScope scope) {
         key = new LimitKey(config.by(), config.name());
-        takeToken = buckets::take;
+        takeToken = buckets.takerFor(config);
         allowed = scope.counter("rate-limit", "allowed");
         rejected = scope.counter("rate-limit", "rejected");
     }
@@ -31,12 +33,20 @@ final class RateLimiter implements RequestFilter {
     @Override
     public Decision apply(Request request) {
         long waitNanos = key.apply(request, takeToken);
-        if (waitNanos == 0) {
+        if (waitNanos <= 0) {
             request.record(allowed);
-            return Decision.CONTINUE;
+            return waitNanos == 0 ? Decision.CONTINUE : delay(request, -waitNanos);
         }
         request.record(rejected, key.reason());
         return waitNanos <= SECOND_NANOS ? RETRY_IN_A_SECOND : tooManyRequests((waitNanos - 1) / SECOND_NANOS + 1);
+    }
+
+    private static Decision delay(Request request, long delayNanos) {
+        Pause pause = request.pause(delayNanos + TimeUnit.MINUTES.toNanos(1));
+        Runnable proceed = () -> pause.resume(resumed -> Decision.CONTINUE);
+        Future<?> timer = request.worker().loop().schedule(proceed, delayNanos, TimeUnit.NANOSECONDS);
+        pause.onCancel(() -> timer.cancel(false));
+        return pause;
     }
 
     @Override

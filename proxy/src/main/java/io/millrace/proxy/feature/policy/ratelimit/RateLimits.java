@@ -68,6 +68,9 @@ final class RateLimits implements FeaturePart, RollbackPart, UpgradePart {
 
     /** Part of the upgrade message, so its form must not change. */
     private static String id(String listener, @Nullable RouteConfig route, RateLimitConfig config) {
+        if (config.group() != null) {
+            return "group " + config.group() + " " + config.keyAndRate();
+        }
         return config.identityAt(listener, route) + " " + config.scope() + " " + config.maxKeys();
     }
 
@@ -97,6 +100,9 @@ final class RateLimits implements FeaturePart, RollbackPart, UpgradePart {
                     Buckets shared = cluster.create(listener, route, config);
                     return shared == null ? new TokenBuckets(config) : shared;
                 });
+                if (config.group() != null && buckets instanceof TokenBuckets group) {
+                    group.makeRoomFor(config);
+                }
                 inherited.getOrDefault(id, List.of()).forEach(buckets.table()::merge);
                 prepared.put(id, buckets);
             }

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.ratelimit;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.traffic.policy.LimitKey;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,6 +38,11 @@ final class TokenBuckets implements Buckets {
 
     /** Takes a token from one bucket. Returns 0 if there was one, else the nanoseconds until the next. */
     static long take(AtomicLong bucket, long intervalNanos, long burstNanos, Ticker clock) {
+        return take(bucket, intervalNanos, burstNanos, burstNanos, clock);
+    }
+
+    private static long take(
+            AtomicLong bucket, long intervalNanos, long burstNanos, long undelayedNanos, Ticker clock) {
         while (true) {
             long fullAt = bucket.get();
             // Read after the bucket, so that it is never older than the time that another worker has put there.
@@ -46,9 +52,21 @@ final class TokenBuckets implements Buckets {
                 return missingNanos - burstNanos;
             }
             if (bucket.compareAndSet(fullAt, nowNanos + missingNanos)) {
-                return 0;
+                return Math.min(0, undelayedNanos - missingNanos);
             }
         }
+    }
+
+    @Override
+    public LimitKey.Lookup takerFor(RateLimitConfig limit) {
+        long ownBurstNanos = intervalNanos * limit.burst();
+        long undelayedNanos = intervalNanos * limit.delayAfter();
+        return (kind, key) -> take(buckets.get(kind, key), intervalNanos, ownBurstNanos, undelayedNanos, clock);
+    }
+
+    /** The limits of a group may differ in their burst and their number of keys. */
+    void makeRoomFor(RateLimitConfig limit) {
+        buckets.grow(limit.maxKeys(), intervalNanos * limit.burst());
     }
 
     @Override

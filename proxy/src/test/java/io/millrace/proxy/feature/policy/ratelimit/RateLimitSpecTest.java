@@ -52,6 +52,8 @@ final class RateLimitSpecTest {
                         Duration.ofSeconds(seconds),
                         requests,
                         50_000,
-                        RateLimitConfig.Scope.NODE));
+                        RateLimitConfig.Scope.NODE,
+                        null,
+                        requests));
     }
 }

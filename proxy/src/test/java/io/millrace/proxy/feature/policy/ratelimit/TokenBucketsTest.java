@@ -27,7 +27,9 @@ final class TokenBucketsTest {
                         Duration.ofSeconds(1),
                         burst,
                         100,
-                        RateLimitConfig.Scope.NODE),
+                        RateLimitConfig.Scope.NODE,
+                        null,
+                        burst),
                 () -> nowNanos);
     }
 
