@@ -71,7 +71,12 @@ class CacheTransferTest {
         old.put(
                 url,
                 new StoredResponse(
-                        203, headers, new Freshness(true, true, 1, 2, 3, 4, Directives.MAX_SECONDS), variant, body, new Timing(length, 5, 6)),
+                        203,
+                        headers,
+                        new Freshness(true, true, 1, 2, 3, 4, Directives.MAX_SECONDS),
+                        variant,
+                        body,
+                        new Timing(length, 5, 6)),
                 () -> false);
         body.release();
     }
@@ -238,7 +243,14 @@ class CacheTransferTest {
                         new StoredResponse(
                                 200,
                                 new HeaderLines(List.of(new HeaderLines.Line(name, value))),
-                                new Freshness(true, value.matches("public(,.*)?"), lifetime, 0, -1, -1, Directives.MAX_SECONDS),
+                                new Freshness(
+                                        true,
+                                        value.matches("public(,.*)?"),
+                                        lifetime,
+                                        0,
+                                        -1,
+                                        -1,
+                                        Directives.MAX_SECONDS),
                                 new Variant(new Variant.Scope("route", "app", true, ""), List.of(), List.of()),
                                 StoredBody.begin(old.memory, 0),
                                 Timing.of(0, 0)))

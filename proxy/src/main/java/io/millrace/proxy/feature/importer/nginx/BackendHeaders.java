@@ -86,8 +86,6 @@ final class BackendHeaders {
             draft.refuse(
                     header,
                     "Millrace lacks a variable of this value, so the client would choose the Host; set rewrite.host");
-        } else if (host.contains("%{host}")) {
-            draft.differsInGeneral(header, "%{host} keeps the case that the client used");
         }
         return Objects.requireNonNullElse(host, "");
     }

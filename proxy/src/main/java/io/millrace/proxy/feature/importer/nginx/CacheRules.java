@@ -5,11 +5,13 @@ import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Writes a route's {@code cache}. If no match covers the requests that nginx keeps apart, nothing is cached. */
 @NullMarked
@@ -49,9 +51,13 @@ final class CacheRules {
             draft.differs(cache, "nothing is cached, because a variable chooses the cache or turns it off");
             return;
         }
-        Duration ttl = ttl();
-        if ((ttl == null || ttl.isZero())
-                && (ignoresHeader(scope, "Cache-Control") || ignoresHeader(scope, "Expires"))) {
+        List<Mapping> ttls = ttls();
+        Duration longest = ttls.stream()
+                .map(each -> (Duration) Objects.requireNonNull(each.get("ttl")))
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        boolean ignoresLifetime = ignoresHeader(scope, "Cache-Control") || ignoresHeader(scope, "Expires");
+        if (longest.isZero() && ignoresLifetime) {
             draft.differs(
                     cache, "nothing is cached, because Millrace cannot ignore the lifetime that a backend states");
             return;
@@ -72,25 +78,37 @@ final class CacheRules {
                 .anyMatch(cause -> !cause.matches("off|updating"));
         draft.route()
                 .child("cache")
-                .put("default-ttl", ttl)
+                .put("status-ttl", ttls.isEmpty() ? null : ttls)
+                .put("max-ttl", ignoresLifetime ? longest : null)
                 .put("stale-if-error", staleOnError ? null : Duration.ZERO)
                 .put("bypass", bypass.isEmpty() ? null : List.copyOf(bypass));
         draft.differsInGeneral(
                 cache,
-                "Millrace caches in memory, by the rules of HTTP and with one lifetime."
+                "Millrace caches in memory, by the rules of HTTP. proxy_cache_valid does not apply to requests with cookies."
                         + " A request that meets cache.bypass is neither served from the cache nor stored");
     }
 
-    private @Nullable Duration ttl() {
-        return scope.all("proxy_cache_valid").stream()
-                .filter(valid -> valid.args().size() == 1
-                        || valid.args().contains("200")
-                        || valid.args().contains("any"))
-                .map(valid ->
-                        NginxValues.time(valid.arg(Math.max(0, valid.args().size() - 1))))
-                .filter(time -> time != null && time.toDays() <= 365)
-                .findFirst()
-                .orElse(null);
+    private List<Mapping> ttls() {
+        List<Mapping> ttls = new ArrayList<>();
+        for (Directive valid : scope.all("proxy_cache_valid")) {
+            int last = Math.max(0, valid.args().size() - 1);
+            Duration ttl = NginxValues.time(valid.arg(last));
+            List<String> statuses =
+                    last == 0 ? List.of("200", "301", "302") : valid.args().subList(0, last);
+            if (ttl == null || !statuses.stream().allMatch(status -> status.matches("any|[2-5][0-9][0-9]"))) {
+                draft.context().out().refused(valid, "not statuses and a time; correct it");
+            } else {
+                ttls.add(Mapping.of(
+                                "status",
+                                statuses.contains("any")
+                                        ? "200-599"
+                                        : Mapping.oneOrList(statuses.stream()
+                                                .map(Integer::valueOf)
+                                                .toList()))
+                        .put("ttl", ttl.toDays() < 365 ? ttl : Duration.ofDays(365)));
+            }
+        }
+        return ttls;
     }
 
     /** Returns false if the argument cannot be translated. */

@@ -49,7 +49,8 @@ final class ConnectionSettings {
         if (allowsUnderscores(first)) {
             listener.put("underscore-names", "allow");
             servers.stream()
-                    .filter(server -> !allowsUnderscores(server))
+                    .filter(server -> !allowsUnderscores(server)
+                            && server.reachable().anyMatch(each -> each.name().endsWith("_pass")))
                     .forEach(
                             server -> context.out()
                                     .refusedGuard(

@@ -5,10 +5,13 @@ import io.millrace.proxy.feature.importer.nginx.RequestFlow.FileAttempt;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;
 import io.millrace.proxy.feature.importer.nginx.ServerLocations.Modifier;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Maps paths to file names by {@code root} and {@code alias}. */
@@ -16,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
 final class FileSearch {
 
     private static final NginxText SLASH = NginxText.of("/");
+
+    private static final String SUFFIX = "[./]\\w[\\w.-]{0,200}";
 
     private FileSearch() {}
 
@@ -35,10 +40,14 @@ final class FileSearch {
             NginxContext context, RequestFlow flow, Directive directive, List<NginxText> paths, boolean hasFallback) {
         List<NginxText> names = new ArrayList<>();
         Set<String> index = new LinkedHashSet<>();
+        Map<NginxText, List<String>> suffixes = new HashMap<>();
         boolean triesRequested = false;
         for (int i = 0; i < paths.size(); i++) {
             NginxText path = paths.get(i);
-            String inDirectory = path.constant() == null && path.end().matches("/[\\w.-]*") ? path.end() : "";
+            if (path.constant() == null && path.end().matches(SUFFIX + "/")) {
+                continue;
+            }
+            String suffix = path.constant() == null && path.end().matches("/|" + SUFFIX) ? path.end() : "";
             boolean isFixed = path.constant() != null && !path.equals(flow.path());
             if (isFixed && triesRequested && flow.path().constant() != null) {
                 continue;
@@ -58,18 +67,14 @@ final class FileSearch {
                 continue;
             }
             triesRequested |= !isFixed;
-            if (!inDirectory.isEmpty()) {
-                NginxText bare = path.without(NginxText.of(inDirectory));
-                if (paths.stream().noneMatch(other -> other.equals(bare))) {
-                    context.out()
-                            .refusedGuard(
-                                    directive,
-                                    "nginx serves only index files here, and Millrace would serve all files; check that they are public");
-                }
-                index.addAll(inDirectory.equals("/") ? index(flow.scope) : List.of(inDirectory.substring(1)));
+            if (suffix.equals("/")) {
+                index.addAll(index(flow.scope));
             }
             NginxText name =
-                    fileName(context, flow, Objects.requireNonNullElse(path.without(NginxText.of(inDirectory)), path));
+                    fileName(context, flow, Objects.requireNonNullElse(path.without(NginxText.of(suffix)), path));
+            if (name.constant() == null) {
+                suffixes.computeIfAbsent(name, first -> new ArrayList<>()).add(suffix);
+            }
             boolean isDirectory = name.constant() != null
                     && name.end().endsWith("/")
                     && !index(flow.scope).isEmpty();
@@ -83,7 +88,8 @@ final class FileSearch {
                             flow.scope,
                             flow.path(),
                             names.stream().distinct().toList(),
-                            List.copyOf(index)));
+                            List.copyOf(index),
+                            suffixes));
         }
         return !names.isEmpty()
                 && names.get(names.size() - 1).constant() != null
@@ -133,6 +139,11 @@ final class FileSearch {
             return directory;
         }
         boolean inLocation = path.constant() == null || (path.start().startsWith(location) && path.equals(flow.path()));
-        return directory.plus(inLocation ? path.after(location) : path);
+        NginxText rest = inLocation ? path.after(location) : path;
+        // An alias that repeats its location must not turn into the root directory.
+        return directory.plus(rest).equals(NginxText.PATH)
+                ? new NginxText(Stream.concat(directory.parts().stream(), rest.parts().stream())
+                        .toList())
+                : directory.plus(rest);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Translates {@code types} where it keeps browsers from running files, as in a directory of uploads. */
@@ -18,6 +19,8 @@ final class FileTypes {
 
     private static final List<String> ACTIVE_EXTENSIONS = List.of("html", "htm", "shtml", "xhtml", "svg", "xml", "js");
     private static final String ACTIVE_TYPE = "(?i)[^;]*(?:html|xml|script)(?:;.*)?";
+
+    private static final TextPattern NO_EXTENSION = Objects.requireNonNull(TextPattern.regex("/[^./]+$", false));
 
     private final List<Directive> blocks;
     private final Map<String, String> byExtension = new LinkedHashMap<>();
@@ -53,13 +56,35 @@ final class FileTypes {
             if (types.isRestricted()) {
                 if (end.kind() == FlowEnding.Kind.FILES
                         && flow.files.size() == 1
-                        && attempt.names().size() == 1) {
+                        && attempt.names().size() == 1
+                        && !attempt.extendsNames()) {
                     return types.byName(flow, attempt, out);
                 }
                 types.refuse(out);
             }
         }
-        return Map.of(flow, "");
+        NginxScope location = flow.scope;
+        if (end.kind() != FlowEnding.Kind.FILES
+                || flow.files.size() != 1
+                || flow.files.get(0).names().size() != 1
+                || flow.files.get(0).extendsNames()
+                || location == flow.server.scope()
+                || location.own("default_type").isEmpty()) {
+            return Map.of(flow, "");
+        }
+        // A location's own default type is meant for files without an extension.
+        FileAttempt attempt = flow.files.get(0);
+        Split split = TextTests.split(
+                flow,
+                attempt.names().get(0).constant() == null
+                        ? attempt.path()
+                        : attempt.names().get(0),
+                List.of(NO_EXTENSION),
+                List.of());
+        Map<RequestFlow, String> types = new LinkedHashMap<>();
+        split.yes().forEach(each -> types.put(each, location.value("default_type", "")));
+        Stream.concat(split.no().stream(), split.unknown().stream()).forEach(each -> types.put(each, ""));
+        return types;
     }
 
     /** For a location whose files the route of another one serves. */

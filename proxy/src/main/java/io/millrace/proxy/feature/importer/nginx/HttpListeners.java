@@ -52,7 +52,7 @@ final class HttpListeners {
         }
         routes.add(follow(socket, socket.servers().get(0), MatchedRequests.ALL));
         for (String key : List.of("rate-limit", "concurrency-limit")) {
-            zones.place(key, socket, listener, routes.routes().toList());
+            zones.place(key, listener, routes.routes().toList());
         }
         routes.writeTo(listener, deniedInPaths(socket));
         if (routes.protectsPaths()) {
@@ -85,6 +85,10 @@ final class HttpListeners {
         }
         Place first = new Place();
         first.requests = Objects.requireNonNull(requests);
+        if (socket.ipv4Servers().contains(scope)) {
+            first.requests =
+                    Objects.requireNonNull(first.requests.and(RequestCheck.source(List.of(AddressRules.ANY_IPV4))));
+        }
         RequestFlow flow =
                 new RequestFlow(new NginxServer(scope, own, socket.has("ssl"), socket.port()), context.limit(), first);
         if (socket.has("ssl") && scope.isOn("ssl_reject_handshake")) {

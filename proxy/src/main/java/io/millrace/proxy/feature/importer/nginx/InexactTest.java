@@ -132,7 +132,10 @@ final class InexactTest {
             return;
         }
         RequestCheck failingCopy = variable.startsWith("http_") && !mayMiss ? failingCopy() : null;
-        if (failingCopy == null) {
+        if (failingCopy == null && variable.matches("http_(?:origin|referer)")) {
+            // Such a test restrains only browsers, which send one copy.
+            out.differs(directive, "a request passes if any copy of the header does");
+        } else if (failingCopy == null) {
             out.refusedGuard(
                     directive,
                     "a guard depends on this test, and " + difference() + "; check that its routes deny enough");

@@ -42,6 +42,9 @@ final class KnownDirectives {
             recursive_error_pages chunked_transfer_encoding proxy_force_ranges proxy_ignore_client_abort
             autoindex_(?:exact_size|format|localtime) sub_filter_(?:last_modified|once|types) charset_(?:map|types) source_charset override_charset
             ssi_(?:last_modified|min_file_chunk|silent_errors|types|value_length)
+            worker_aio_requests worker_rlimit_sigpending google_perftools_profiles ssl_(?:certificate_compression|ocsp_cache|ocsp_responder)
+            (?:proxy|grpc)_ssl_certificate_cache memcached_(?!pass$)\\w+ userid_\\w+ addition_types open_file_cache_events http2_pool_size
+            (?:ancient|modern)_browser(?:_value)? http2_streams_index_size gzip_no_buffer postpone_gzipping
             vhost_traffic_status_zone lua_(?:package_c?path|shared_dict|code_cache) status_zone
             """);
 
@@ -64,12 +67,14 @@ final class KnownDirectives {
             least_conn least_time fair random ip_hash hash sticky
             """);
 
+    private static final Pattern ALWAYS_DIFFERENT = names("ssl_ciphers (?:proxy_|grpc_)?send_timeout");
+
     private static final List<Rule> DIFFERENT = rules("""
-            ssl_ciphers ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command) : Millrace uses the ciphers of its TLS profile
+            ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command) : Millrace uses the ciphers of its TLS profile
             ssl_stapling = off : no OCSP response is fetched; a certificate's ocsp can name a file
             ssl_stapling_file : not stapled until you name it in the certificate's ocsp
             ssl_early_data = off : clients cannot send early data
-            send_timeout (?:proxy|grpc)_(?:send|next_upstream)_timeout : Millrace limits silence in both directions together, with stream-idle
+            (?:proxy|grpc)_next_upstream_timeout : retries are limited by their number, not by time
             client_body_timeout : after this time, a body must keep up the listener's limits.min-body-rate
             types : Millrace uses its own media types, unless these keep browsers from running files; set Content-Type in response-headers for others
             charset = utf-8 : files are declared as UTF-8, and a backend's Content-Type stays as it is
@@ -81,7 +86,13 @@ final class KnownDirectives {
             gunzip = off : a compressed response is not unpacked for a client that does not accept it
             stub_status vhost_traffic_status_display\\w* : responds with 404; the admin API has /metrics
             resolver : names are resolved by /etc/resolv.conf, unless you set dns.servers
-            add_trailer : no trailer is added
+            add_trailer(?:_inherit)? : no trailer is added
+            proxy_pass_trailers = on : trailers are forwarded
+            early_hints : a backend's 103 is forwarded whatever this says
+            userid = off : no cookie is set to identify clients
+            random_index = off : a directory gets its index file
+            pagespeed = off : pages are not optimized
+            (?:proxy_|grpc_)?ssl_key_log : TLS keys are not logged
             slice = 0 : the cache fetches whole responses
             mirror mirror_request_body = off : requests are not mirrored; add mirror: { pool: NAME } to the route
             queue : requests above max_conns do not wait; see the pool's limits.queue
@@ -90,11 +101,13 @@ final class KnownDirectives {
             """);
 
     private static final List<Rule> REFUSED = rules("""
-            fastcgi_pass uwsgi_pass scgi_pass memcached_pass passenger_enabled = off : Millrace forwards only HTTP; let the application serve HTTP, or keep nginx as its backend
+            fastcgi_pass uwsgi_pass scgi_pass memcached_pass passenger_enabled = off : Millrace forwards only HTTP; keep this nginx as a backend. Let its server listen on 127.0.0.1:8081 only, with set_real_ip_from 127.0.0.1 and real_ip_header X-Forwarded-For. Then add the pool { name: nginx, endpoints: [ 127.0.0.1:8081 ] }, and replace the routes of that server with { pool: nginx }
             \\w+_by_lua\\w* js_\\w+ perl\\w* echo\\w* : Millrace runs no scripts; keep nginx as a backend for this part
             sub_filter subs_filter ssi add_(?:before|after)_body xslt_\\w+ image_filter\\w* = off : Millrace does not change bodies; do that in the backend
             dav_\\w+ create_full_put_path empty_gif proxy_store\\w* = off : Millrace only reads files; keep nginx as a backend for this part
             health_check check match : set the pool's health-check by hand
+            ssl_ocsp = off : client certificates are checked only against tls.client-auth.crl; set that
+            grpc_intercept_errors = off : clients see the backend's errors; add error-pages by hand
             proxy_cache_purge : use millrace ctl purge
             proxy_(?:upload|download|limit)_rate = 0 : set response-rate or bandwidth-groups by hand
             auth_delay = 0s : a failed login gets its response at once; add a rate-limit against password guessing
@@ -171,6 +184,8 @@ final class KnownDirectives {
             }
             String own = parent.equals("stream") && name.equals("server") ? "stream-server" : name;
             directive.children().forEach(child -> classify(child, own, out));
+        } else if (ALWAYS_DIFFERENT.matcher(name).matches()) {
+            out.alwaysDiffers(directive);
         } else if (TUNING.matcher(name).matches()) {
             out.ignored(directive);
         } else if (apply(DIFFERENT, directive, out, out::differs)) {

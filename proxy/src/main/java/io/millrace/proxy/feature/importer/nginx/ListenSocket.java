@@ -6,11 +6,14 @@ import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -20,9 +23,15 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param servers the default server first
  * @param options of {@code listen}, such as ssl. One server's options apply to the whole socket
+ * @param ipv4Servers the servers that do not listen on its IPv6 addresses
  */
 @NullMarked
-record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> servers, Set<String> options) {
+record ListenSocket(
+        List<String> addresses,
+        Directive listen,
+        List<NginxScope> servers,
+        Set<String> options,
+        Set<NginxScope> ipv4Servers) {
 
     private static final Set<String> OPTIONS = Set.of("ssl", "http2", "proxy_protocol", "udp");
     /** The option of a [::] socket that would also get the IPv4 clients, because no other socket takes them all. */
@@ -44,7 +53,8 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
                                             new ArrayList<>(List.of(address)),
                                             listen,
                                             new ArrayList<>(),
-                                            new TreeSet<>()))
+                                            new TreeSet<>(),
+                                            new HashSet<>()))
                             .add(server, listen);
                 }
             }
@@ -74,7 +84,37 @@ record ListenSocket(List<String> addresses, Directive listen, List<NginxScope> s
                                 + " port, so this one is left out; name each address");
             }
         }
-        return List.copyOf(merged.values());
+        List<ListenSocket> sockets = new ArrayList<>(merged.values());
+        for (ListenSocket ipv4 : merged.values()) {
+            if (ipv4.addresses.equals(List.of(":" + ipv4.port()))) {
+                sockets.removeIf(ipv4::tryAbsorb);
+            }
+        }
+        return sockets;
+    }
+
+    /** Takes over the IPv6 socket of this port if that only lacks some named servers, so that routes are written once. */
+    private boolean tryAbsorb(ListenSocket ipv6) {
+        boolean fits = ipv6.addresses.equals(List.of("[::]:" + port()))
+                && options.equals(ipv6.options)
+                && servers.containsAll(ipv6.servers)
+                && servers.get(0) == ipv6.servers.get(0)
+                && !has("proxy_protocol")
+                && servers.stream().allMatch(server -> server.find("set_real_ip_from") == null);
+        if (!fits) {
+            return false;
+        }
+        List<NginxScope> own = servers.stream()
+                .filter(server -> !ipv6.servers.contains(server))
+                .toList();
+        Set<String> names = ipv6.servers.stream()
+                .flatMap(server -> ServerNameOrder.names(server).stream())
+                .collect(Collectors.toSet());
+        if (own.stream().anyMatch(server -> !Collections.disjoint(names, ServerNameOrder.names(server)))) {
+            return false;
+        }
+        ipv4Servers.addAll(own);
+        return addresses.addAll(ipv6.addresses);
     }
 
     boolean has(String option) {

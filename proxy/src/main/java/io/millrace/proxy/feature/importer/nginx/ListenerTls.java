@@ -52,16 +52,11 @@ final class ListenerTls {
         } else if (certificates.size() > 1 && socket.servers().size() > 1) {
             out.alwaysDiffers(socket.listen());
         }
-        Directive rejects = first.enabled("ssl_reject_handshake");
-        if (rejects != null) {
-            out.refusedGuard(
-                    rejects,
-                    "unknown-names: refuse still serves a client that sends no server name; check that it may see your certificate and sites");
-        }
+
         Directive handshake = first.find("ssl_handshake_timeout");
         Directive protocols = first.find("ssl_protocols");
         tls.put("certificates", List.copyOf(certificates))
-                .put("unknown-names", first.isOn("ssl_reject_handshake") ? "refuse" : null)
+                .put("unknown-names", first.isOn("ssl_reject_handshake") ? "strict" : null)
                 .put("profile", isModern ? "modern" : null)
                 .put("tickets", tickets(socket))
                 .put(
@@ -86,6 +81,7 @@ final class ListenerTls {
                         || protocols.args().stream().anyMatch(name -> !name.matches("TLSv1\\.[23]")))) {
             out.alwaysDiffers(protocols);
         }
+        TlsRestrictions.narrow(socket.servers(), tls, out);
         if (clientAuths.size() > 1) {
             out.refusedGuard(
                     socket.listen(),

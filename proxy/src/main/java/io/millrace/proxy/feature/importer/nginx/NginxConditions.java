@@ -62,7 +62,11 @@ final class NginxConditions {
             String value = variables.constant(flow, words.get(2));
             pattern = value == null ? null : TextPattern.equalTo(value);
         } else if (words.size() == 3) {
-            pattern = TextPattern.regex(words.get(2), words.get(1).endsWith("*"));
+            // The start of the query is the end of the path.
+            String regex = subject.text().equals(NginxUri.REQUEST_URI)
+                    ? words.get(2).replaceFirst("\\((?:\\?:)?(?:\\\\\\?\\|\\$|\\$\\|\\\\\\?)\\)$", "\\$")
+                    : words.get(2);
+            pattern = TextPattern.regex(regex, words.get(1).endsWith("*"));
         }
         if (pattern == null) {
             return new Split(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(List.of(flow)));

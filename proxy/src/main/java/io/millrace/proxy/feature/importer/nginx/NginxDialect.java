@@ -52,6 +52,11 @@ public final class NginxDialect implements Dialect {
             }
         }
         Directive first = directives.get(0);
+        if (server.isEmpty()
+                && directives.stream().noneMatch(each -> each.name().equals("http"))) {
+            // The nginx.conf around a site's file has the standard types, which the file's own add to.
+            http.add(new Directive(first.file(), first.line(), "include", List.of("mime.types"), null));
+        }
         completeFragment(http, server, out);
         NginxValues values = new NginxValues(out, NginxIncludes.prefix(first.file()));
         WorkLimit limit = new WorkLimit();

@@ -48,6 +48,19 @@ final class NginxErrorPages {
                     .filter(arg -> arg.matches("[3-5][0-9][0-9]"))
                     .toList();
             String file = file(draft, page);
+            if (file != null && !new File(file).isFile()) {
+                // Without the page, clients would see the backend's error, so check must fail until it exists.
+                draft.context()
+                        .out()
+                        .needsAction(
+                                page,
+                                intercepts
+                                        ? "the page is not on this machine; copy it here"
+                                        : "left out, because the page is not on this machine; add it to error-pages");
+                if (!intercepts) {
+                    continue;
+                }
+            }
             if (file == null && intercepts) {
                 draft.refuse(
                         page,
@@ -88,10 +101,7 @@ final class NginxErrorPages {
         return RequestPhases.probe(draft.context(), draft.flow(), target(page)).stream()
                 .filter(end -> RouteGuards.addsNothing(end.flow(), draft.flow()))
                 .map(StaticRoutes::fixedFile)
-                .filter(name -> name != null
-                        && name.startsWith("/")
-                        && new File(name).isFile()
-                        && new File(name).length() <= MAX_BYTES)
+                .filter(name -> name != null && name.startsWith("/") && new File(name).length() <= MAX_BYTES)
                 .findFirst()
                 .orElse(null);
     }

@@ -48,7 +48,8 @@ record NginxText(List<Part> parts) {
             } else if (part instanceof Rest rest
                     && last >= 0
                     && all.get(last) instanceof Literal before
-                    && before.text().endsWith(rest.prefix())) {
+                    && before.text().endsWith(rest.prefix())
+                    && !before.text().endsWith(":/" + rest.prefix())) {
                 // A prefix that is put back leaves the whole path.
                 all.remove(last);
                 all.addAll(of(before.text()
@@ -103,6 +104,10 @@ record NginxText(List<Part> parts) {
             return of(start().substring(prefix.length())).plus(new NginxText(afterStart()));
         }
         String replaced = replacedPrefix();
+        PathTail tail = replaced == null ? PathTail.of(this) : null;
+        if (tail != null) {
+            return tail.after(prefix);
+        }
         return replaced == null ? UNKNOWN : of(new Rest(replaced + prefix.substring(start().length())));
     }
 

@@ -143,6 +143,9 @@ final class NginxVariables {
         if (value == null && table != null) {
             value = asOfNow(flow, user -> VariableTables.lookUp(table, user, this));
         }
+        if (value == null && name.equals("invalid_referer")) {
+            value = Referers::lookUp;
+        }
         if (nesting == MAX_NESTING || (value == null && assigned.contains(name))) {
             return List.of(new Valued(flow, nesting == MAX_NESTING ? NginxText.UNKNOWN : NginxText.EMPTY));
         }

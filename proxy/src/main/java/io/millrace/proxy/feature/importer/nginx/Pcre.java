@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class Pcre {
             java.util.regex.Pattern.compile("\\^(?:" + LITERAL + "(?![?*+{]))*+");
     private static final java.util.regex.Pattern SUFFIXES =
             java.util.regex.Pattern.compile("(?:\\^?\\.\\*)?\\\\\\.(?:(\\w+)|\\((?:\\?:)?((?:\\w\\??|\\|)++)\\))\\$");
+
+    private static final java.util.regex.Pattern TOKEN =
+            java.util.regex.Pattern.compile("\\\\.|\\[\\^?]?(?:\\[:\\w+:]|\\\\.|[^]])*+]|.");
 
     private Pcre() {}
 
@@ -62,6 +66,11 @@ final class Pcre {
         choices.add(rests.isEmpty() ? "." : "[^" + String.join("", rests.keySet()) + "]");
         rests.forEach((first, rest) -> choices.add(first + noneOf(rest)));
         return "(?:" + String.join("|", choices) + ")";
+    }
+
+    /** The escapes, character classes and other characters of an expression. */
+    static List<String> tokens(String regex) {
+        return TOKEN.matcher(regex).results().map(MatchResult::group).toList();
     }
 
     static String unquote(String literals) {
@@ -120,7 +129,7 @@ final class Pcre {
         return (ignoresCase(regex) ? IGNORE_CASE : "") + whole;
     }
 
-    private static String withoutFlag(String regex) {
+    static String withoutFlag(String regex) {
         return ignoresCase(regex) ? regex.substring(IGNORE_CASE.length()) : regex;
     }
 

@@ -7,8 +7,6 @@ import io.millrace.proxy.feature.importer.nginx.ServerLocations.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +45,7 @@ final class ProxyRoutes {
         for (String name :
                 List.of("proxy_method", "proxy_set_body", "proxy_pass_request_body", "proxy_pass_request_headers")) {
             Directive change = scope.find(name);
-            if (change != null && !change.arg(0).equals("on")) {
+            if (change != null && !change.arg(0).matches("on|\\$request_(?:method|body)")) {
                 return draft.refuse(
                         change, "Millrace forwards the method, headers and body; remove headers by name instead");
             }
@@ -77,72 +75,16 @@ final class ProxyRoutes {
         }
         route.put("pool", Translation.nameOf(pool)).put("rewrite", rewrite);
         BackendHeaders.write(draft, target, rewrite);
-        mapResponses(rewrite, sent != null && !sent.path().equals(NginxText.PATH));
+
         route.put("rewrite", rewrite.isEmpty() ? null : rewrite);
         timeouts(pool);
         retries();
         if (target.module().equals("proxy")) {
             new CacheRules(draft).write();
         }
-        cookies();
         internalRedirects();
-        draft.differsInGeneral(
-                pass,
-                "backends always get X-Forwarded-For, -Proto, -Host"
-                        + " and X-Request-Id in place of a client's own;"
-                        + " behind another proxy, set forwarded.trusted-proxies. An unreachable"
-                        + " backend gives 503, not 502, and Millrace adds no Server header. It forwards WebSocket upgrades");
+        draft.alwaysDiffers(pass);
         return true;
-    }
-
-    /** nginx repairs a Location that has the URL of proxy_pass, and cookies only on request. */
-    private void mapResponses(Mapping rewrite, boolean changesPath) {
-        List<Directive> explicit = Stream.of("proxy_redirect", "proxy_cookie_domain", "proxy_cookie_path")
-                .flatMap(name -> scope.all(name).stream())
-                .filter(each -> each.args().size() == 2 && !each.arg(1).startsWith(each.arg(0) + ";"))
-                .toList();
-        List<Directive> redirects = scope.all("proxy_redirect");
-        boolean byDefault = target.module().equals("proxy")
-                && !target.directive().arg(0).contains("$")
-                && (redirects.isEmpty()
-                        || redirects.stream().anyMatch(each -> each.arg(0).equals("default")));
-        boolean hasOwnHost =
-                rewrite.has("host") && !String.valueOf(rewrite.get("host")).contains("%{");
-        explicit.stream()
-                .filter(rule -> narrowsCookies(rule, rewrite))
-                .forEach(
-                        rule -> draft.refuse(
-                                rule,
-                                "Millrace only reverses the route's own rewrite, so cookies would reach more URLs; set their scope in the backend"));
-        if (!explicit.isEmpty() || (byDefault && hasOwnHost)) {
-            rewrite.put("responses", true);
-            explicit.forEach(each ->
-                    draft.differs(each, "Millrace reverses the route's own rewrite instead of applying this rule"));
-            if (changesPath) {
-                draft.differs(
-                        target.directive(),
-                        rewrite.has("regex")
-                                ? "the path in a backend's Location is not mapped back"
-                                : "a Location without a host and the paths of cookies are mapped back too");
-            }
-        } else if (byDefault && !draft.context().upstreams().isDefined(target.authority())) {
-            draft.differsInGeneral(
-                    target.directive(),
-                    "a Location with the backend's own address is not repaired; rewrite.responses does that");
-        }
-    }
-
-    private boolean narrowsCookies(Directive rule, Mapping rewrite) {
-        String to = rule.arg(1).replaceFirst(";.*", "");
-        if (rule.name().equals("proxy_cookie_path")) {
-            boolean isReversed = rule.arg(0).equals(rewrite.get("prefix"))
-                    && ServerLocations.name(scope).startsWith(to);
-            return !isReversed && !rule.arg(0).startsWith(to) && !to.equals("/");
-        }
-        String from = rule.arg(0).replaceFirst("^\\.?", ".");
-        return rule.name().equals("proxy_cookie_domain")
-                && (rule.arg(0).startsWith("~")
-                        || (to.contains("$") ? draft.flow().server.name() : to).endsWith(from));
     }
 
     /** The first route of a pool sets the pool's timeouts, and those that need others have their own. */
@@ -176,39 +118,6 @@ final class ProxyRoutes {
                     "a failed connect always moves on to another endpoint, a"
                             + " timeout does not, and a POST is never sent twice");
         }
-    }
-
-    private void cookies() {
-        Mapping cookies = new Mapping();
-        List<Directive> rules = new ArrayList<>(scope.all("proxy_cookie_flags"));
-        scope.all("proxy_cookie_path").stream()
-                .filter(rule -> rule.arg(1).contains(";"))
-                .forEach(rules::add);
-        for (Directive rule : rules) {
-            for (String flag : rule.args().stream()
-                    .skip(1)
-                    .flatMap(arg -> Stream.of(arg.toLowerCase(Locale.ROOT).split("; *")))
-                    .toList()) {
-                boolean weakens = flag.matches("nosecure|nohttponly|samesite=none")
-                        || (flag.equals("samesite=lax") && "strict".equals(cookies.get("same-site")));
-                if ((flag.contains("$") && !flag.startsWith("/"))
-                        || (weakens && (rules.size() > 1 || !rule.arg(0).matches("~|~\\.\\*|/")))) {
-                    draft.refuse(
-                            rule, "Millrace gives all cookies the same fixed attributes; set these in the backend");
-                }
-                switch (flag) {
-                    case "secure", "nosecure" -> cookies.put("secure", flag.equals("secure"));
-                    case "httponly", "nohttponly" -> cookies.put("http-only", flag.equals("httponly"));
-                    case "samesite=lax", "samesite=strict", "samesite=none" ->
-                        cookies.put("same-site", flag.substring("samesite=".length()));
-                    default -> {}
-                }
-            }
-            if (!rule.arg(0).matches("~|~\\.\\*|off")) {
-                draft.differs(rule, "the attributes are set on every cookie");
-            }
-        }
-        route.put("response-cookies", cookies.isEmpty() ? null : cookies);
     }
 
     /** The internal locations with files, which a backend names in X-Accel-Redirect. */

@@ -68,9 +68,20 @@ final class RequestFlow {
      * @param path of the request at that time
      * @param names of the files, with their directory
      * @param index the files to look for in a directory
+     * @param suffixes what is appended to each name, as in {@code static.suffixes}
      */
     record FileAttempt(
-            Directive directive, NginxScope scope, NginxText path, List<NginxText> names, List<String> index) {}
+            Directive directive,
+            NginxScope scope,
+            NginxText path,
+            List<NginxText> names,
+            List<String> index,
+            Map<NginxText, List<String>> suffixes) {
+
+        boolean extendsNames() {
+            return suffixes.values().stream().flatMap(List::stream).anyMatch(suffix -> suffix.length() > 1);
+        }
+    }
 
     /** A location whose guards the requests must pass: its address rules, its authentication, or both. */
     record Admission(NginxScope scope, boolean byAddress, boolean byAuth) {}
@@ -88,6 +99,8 @@ final class RequestFlow {
     List<FileAttempt> files = List.of();
     long maxBody = Long.MAX_VALUE;
     int redirects;
+    /** The rewrites that have changed a path which was cut from the client's by an expression. */
+    List<Directive> rewrites = List.of();
 
     /** Whether nginx has changed the path or redirected internally. */
     boolean isInternal;
@@ -107,6 +120,7 @@ final class RequestFlow {
     Directive errorPage;
 
     InexactTest.@Nullable Result results;
+    IndexPages.@Nullable Page page;
 
     private final WorkLimit limit;
     private Place place;
@@ -138,6 +152,10 @@ final class RequestFlow {
 
     static <T> List<T> plus(List<T> list, T item) {
         return Stream.concat(list.stream(), Stream.of(item)).toList();
+    }
+
+    boolean isPage(NginxScope location) {
+        return page != null && page.location() == location;
     }
 
     MatchedRequests requests() {
@@ -230,6 +248,7 @@ final class RequestFlow {
         first.files = files;
         first.maxBody = maxBody;
         first.redirects = redirects;
+        first.rewrites = rewrites;
         first.isInternal = isInternal;
         first.isRewritten = isRewritten;
         first.dropsQuery = dropsQuery;
@@ -238,6 +257,7 @@ final class RequestFlow {
         first.differences = differences;
         first.facts = facts;
         first.results = results;
+        first.page = page;
         learned.forEach(fact -> first.facts = new Fact(fact.check(), fact.holds(), first.facts));
 
         place = new Place();

@@ -197,7 +197,13 @@ final class RequestPhases {
     }
 
     private void tryFiles(RequestFlow flow, Directive tryFiles, boolean isProxied) {
-        List<String> args = tryFiles.args();
+        List<String> args = new ArrayList<>(tryFiles.args());
+        for (int i = 0; i < args.size() - 1; i++) {
+            if (args.get(i).matches("\\$uri(?:\\$is_args)?\\$args/?")) {
+                args.set(i, args.get(i).endsWith("/") ? "$uri/" : "$uri");
+                flow.differs(tryFiles, "the query is not part of a file's name");
+            }
+        }
         if (args.size() < 2) {
             refuse(flow, tryFiles, "it needs two arguments; correct it");
             return;

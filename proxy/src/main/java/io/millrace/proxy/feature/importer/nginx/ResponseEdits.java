@@ -53,7 +53,8 @@ final class ResponseEdits {
 
     static List<String> arguments(RequestFlow flow) {
         List<String> arguments = new ArrayList<>(List.of(RATE_VARIABLE));
-        for (NginxScope scope : List.of(flow.scope, firstScope(flow))) {
+        for (NginxScope scope :
+                List.of(flow.scope, firstScope(flow), flow.page == null ? flow.scope : flow.page.location())) {
             addedHeaders(scope).forEach(header -> arguments.add(header.arg(1)));
             scope.accumulated("more_set_headers").forEach(header -> arguments.addAll(header.args()));
             Stream.of("expires", "limit_rate").forEach(name -> arguments.add(scope.value(name, "")));
@@ -75,6 +76,9 @@ final class ResponseEdits {
 
     /** Where files and a backend share a route, the backend's settings apply. */
     private static NginxScope responder(RequestFlow flow) {
+        if (flow.page != null && flow.page.share() == IndexPages.Share.MOST) {
+            return flow.page.location();
+        }
         return ProxyTarget.directive(flow.scope) == null ? firstScope(flow) : flow.scope;
     }
 
@@ -105,6 +109,7 @@ final class ResponseEdits {
         }
         removed.removeIf(name -> passed.contains(name.toLowerCase(Locale.ROOT)));
         edits.add(Mapping.of("remove", removed.isEmpty() ? null : List.copyOf(removed)));
+        ProxyTarget target = draft.end().kind() == FlowEnding.Kind.PROXY ? ProxyRoutes.target(draft) : null;
         if (!mediaType.isEmpty()) {
             put(false, "set", "Content-Type", mediaType.replace("%{", "%%{"));
         }
@@ -123,28 +128,75 @@ final class ResponseEdits {
         if (!added.equals(addedHeaders(files)) || !Objects.equals(scope.find("expires"), files.find("expires"))) {
             addedHeaders(files).stream()
                     .filter(header ->
-                            !added.contains(header) && !header.arg(0).matches("(?i)cache-control|expires|pragma"))
+                            lacks(added, header) && !header.arg(0).matches("(?i)cache-control|expires|pragma"))
                     .forEach(header -> add(header, "default"));
             draft.differs(
                     draft.flow().files.get(0).directive(),
-                    "files and the backend share their response headers,"
-                            + " and the files' own caching headers are left out");
+                    draft.flow().page != null
+                            ? "all files of this route get the headers of the index page's location too"
+                            : "files and the backend share their response headers, and the files' own caching headers are left out");
         }
+        protectPage(added);
         scope.accumulated("more_clear_headers").forEach(this::moreHeaders);
         scope.accumulated("more_set_headers").forEach(this::moreHeaders);
         edits.removeIf(Mapping::isEmpty);
+        if (target != null && module.equals("proxy")) {
+            // Last where the order does not matter, so that routes can share the other edits through their listener.
+            boolean addsOwn = scope.find("more_set_headers") != null
+                    || added.stream().anyMatch(header -> header.arg(0).matches("(?i)set-cookie|location|refresh"));
+            edits.addAll(addsOwn ? 0 : edits.size(), new ResponseUrls(draft, target).edits());
+        }
         if (draft.end().kind() == FlowEnding.Kind.PROXY && !passesHidden) {
             edits.add(0, hidingServer());
         }
         draft.route().put("response-headers", edits.isEmpty() ? null : Mapping.oneOrList(edits));
     }
 
-    /** Whether this is a restriction that files cannot get on a route with a backend's headers. */
-    private static boolean restrictsFiles(Directive header, List<Directive> ofBackend) {
+    /** Any path of the route can lead to the page, so all of them get its protective headers. */
+    private void protectPage(List<Directive> added) {
+        IndexPages.Page page = draft.flow().page;
+        if (page != null && page.share() == IndexPages.Share.SOME) {
+            List<Directive> protective = addedHeaders(page.location()).stream()
+                    .filter(header -> header.arg(0).matches(PROTECTIVE) && lacks(added, header))
+                    .toList();
+            RouteGuards.refuseMissing(
+                    draft, page.location().accumulated("more_set_headers"), scope.accumulated("more_set_headers"));
+            RouteGuards.refuseMissing(
+                    draft,
+                    protective.stream()
+                            .filter(header -> restrictsFiles(header, added))
+                            .toList(),
+                    added);
+            protective.forEach(header -> add(header, "default"));
+            draft.differs(
+                    page.location().block(),
+                    "on this route, all files get its security headers, and the index page gets no others from it");
+        }
+    }
+
+    private static boolean lacks(List<Directive> added, Directive header) {
+        return added.stream()
+                .noneMatch(other -> other.arg(0).equalsIgnoreCase(header.arg(0))
+                        && (other.arg(2).equals("always") || header.arg(2).isEmpty()));
+    }
+
+    static boolean isPrivate(NginxScope scope) {
+        return addedHeaders(scope).stream().anyMatch(ResponseEdits::isPrivate);
+    }
+
+    private static boolean isPrivate(Directive header) {
         return header.arg(0).equalsIgnoreCase("Cache-Control")
-                ? header.arg(1).matches("(?is).*(?:private|no-store).*")
+                && header.arg(1).matches("(?is).*(?:private|no-store).*");
+    }
+
+    /** Whether this is a restriction that files cannot get on a route with another location's headers. */
+    private boolean restrictsFiles(Directive header, List<Directive> applied) {
+        return isPrivate(header)
+                ? !isPrivate(scope)
                 : header.arg(0).matches(PROTECTIVE)
-                        && ofBackend.stream().anyMatch(other -> other.arg(0).equalsIgnoreCase(header.arg(0)));
+                        && applied.stream()
+                                .anyMatch(other -> other.arg(0).equalsIgnoreCase(header.arg(0))
+                                        && !other.arg(1).equals(header.arg(1)));
     }
 
     private void add(Directive header, String operation) {
@@ -217,7 +269,7 @@ final class ResponseEdits {
                     "max".equals(value) ? "Thu, 31 Dec 2037 23:55:55 GMT" : "Thu, 01 Jan 1970 00:00:01 GMT");
         } else if (value != null && time != null) {
             put(false, "set", "Cache-Control", value.startsWith("-") ? "no-cache" : "max-age=" + time.toSeconds());
-            draft.differsInGeneral(expires, "sets Cache-Control, but no Expires header");
+            draft.alwaysDiffers(expires);
         } else {
             draft.differs(
                     expires,
@@ -283,9 +335,7 @@ final class ResponseEdits {
                         level == null
                                 ? null
                                 : Integer.valueOf(draft.context().values().number(level, level.arg(0), 1, 9)));
-        draft.differsInGeneral(
-                Objects.requireNonNull(scope.find(modules.get(0))),
-                "Millrace always adds Vary: Accept-Encoding, and" + " compresses for every client that accepts it");
+        draft.alwaysDiffers(Objects.requireNonNull(scope.find(modules.get(0))));
     }
 
     private void rate() {

@@ -4,6 +4,10 @@ import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Literal;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Part;
+import io.millrace.proxy.feature.importer.nginx.NginxText.Variable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -54,10 +58,8 @@ final class ReturnRoutes {
                 .put("status", end.status())
                 .put("body", body.isEmpty() ? null : body)
                 .put("content-type", isTyped && type.matches("[!-~]+/[ -~]+") ? type : null);
-        if (isTyped
-                && !draft.flow().requests().patterns(RequestCheck.Subject.PATH).stream()
-                        .anyMatch(path -> path.isFinite() && !path.value().contains("."))) {
-            draft.differsInGeneral(end.directive(), "the body's media type does not follow the extension in the path");
+        if (isTyped) {
+            draft.alwaysDiffers(end.directive());
         }
         return true;
     }
@@ -66,7 +68,7 @@ final class ReturnRoutes {
         Directive directive = draft.end().directive();
         boolean hasGroups = Stream.concat(target.path().parts().stream(), target.query().parts().stream())
                 .anyMatch(part -> NginxUri.reference(part) != null && !isClientPath(draft, part));
-        String path = url(draft, target.path(), hasGroups);
+        String path = url(draft, withoutOwnOrigin(draft, target.path()), hasGroups);
         String query = url(draft, target.query(), hasGroups);
         if (path != null
                 && path.matches("\\w[\\w./-]*")
@@ -84,11 +86,8 @@ final class ReturnRoutes {
         if (target.keepsQuery() && !query.isEmpty()) {
             draft.differs(directive, "the URL ends with & if the client sent no query");
         }
-        if (!path.matches("[a-z]+:.*|\\$\\{.*")) {
-            draft.differsInGeneral(directive, "a redirect to a path has no host in its Location");
-        }
-        if (hasGroups) {
-            draft.differsInGeneral(directive, "the path in the new URL is always percent-encoded");
+        if (hasGroups || !path.matches("[a-z]+:.*|\\$\\{.*")) {
+            draft.alwaysDiffers(directive);
         }
         draft.route()
                 .child("redirect")
@@ -96,6 +95,28 @@ final class ReturnRoutes {
                 .put("regex", regex)
                 .put("location", location.replace("%{path}%{query_suffix}", "%{target}"));
         return true;
+    }
+
+    /** A redirect to a path keeps the scheme and port that the client has used, which these URLs ask for. */
+    private static NginxText withoutOwnOrigin(RouteDraft draft, NginxText url) {
+        NginxText forwarded =
+                NginxText.of(new Variable("http_x_forwarded_proto")).plus(NginxText.of("://"));
+        NginxText withPort = NginxText.of(new Variable("http_host"));
+        List<NginxText> origins =
+                new ArrayList<>(List.of(forwarded.plus(withPort), forwarded.plus(NginxText.of(new Variable("host")))));
+        if (draft.flow().server.secure() || argument(draft.end()).startsWith("$scheme")) {
+            origins.add(NginxText.of(draft.flow().server.scheme() + "://").plus(withPort));
+        }
+        for (NginxText origin : origins) {
+            if (Collections.indexOfSubList(url.parts(), origin.parts()) == 0
+                    && !url.equals(origin)
+                    && !url.equals(origin.plus(NginxText.PATH))) {
+                NginxText path = new NginxText(
+                        url.parts().subList(origin.parts().size(), url.parts().size()));
+                return path.start().startsWith(":") ? url : path;
+            }
+        }
+        return url;
     }
 
     /** Whether the part is the path of $request_uri, which has no decoded form. */

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
+import io.millrace.proxy.feature.importer.nginx.NginxText.Group;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Deferred;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;
@@ -110,7 +111,9 @@ final class RewriteScript {
         } else {
             split = NginxConditions.split(flow, condition, context);
         }
-        if (!split.unknown().isEmpty()) {
+        if (!split.unknown().isEmpty() && condition.children().stream().allMatch(RewriteScript::isOptimization)) {
+            context.out().differs(condition, "no match can express this condition, so the block never applies");
+        } else if (!split.unknown().isEmpty()) {
             context.out()
                     .refusedGuard(
                             condition,
@@ -123,6 +126,10 @@ final class RewriteScript {
         flows.addAll(split.no());
         flows.addAll(split.unknown());
         return flows;
+    }
+
+    private static boolean isOptimization(Directive directive) {
+        return (directive.name() + " " + directive.arg(0)).matches("access_log .*|expires (?:max|[1-9][0-9]*[dwMy])");
     }
 
     private boolean isLast(Directive statement) {
@@ -177,6 +184,17 @@ final class RewriteScript {
         split.unknown().forEach(each -> refuse(each, rewrite, "it depends on an earlier rewrite; join the two in one"));
         List<RequestFlow> flows = new ArrayList<>(split.no());
         for (RequestFlow matched : split.yes()) {
+            if (path.parts().stream().anyMatch(Group.class::isInstance)) {
+                // Every further round would repeat the routes of the whole server.
+                if (matched.rewrites.contains(rewrite)) {
+                    matched.differs(
+                            rewrite,
+                            "a path that passes it again and again gets 500 before nginx's ten rounds are over");
+                    ended.add(new FlowEnding(matched, Kind.ERROR, rewrite, 500));
+                    continue;
+                }
+                matched.rewrites = RequestFlow.plus(matched.rewrites, rewrite);
+            }
             TextTests.capture(matched, path, pattern);
             if (isAbsoluteUrl(rewrite.arg(1)) || rewrite.arg(2).matches("redirect|permanent")) {
                 ended.add(new FlowEnding(

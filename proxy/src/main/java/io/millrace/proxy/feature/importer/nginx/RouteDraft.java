@@ -31,6 +31,10 @@ record RouteDraft(NginxContext context, FlowEnding end, RequestFlow flow, Map<St
         context.out().differs(directive, difference);
     }
 
+    void alwaysDiffers(Directive directive) {
+        context.out().alwaysDiffers(directive);
+    }
+
     /** Returns false, for the writer of an action that gives up. */
     boolean refuse(Directive directive, String whatToDo) {
         context.out().refusedGuard(directive, whatToDo);

@@ -21,7 +21,7 @@ final class RouteGuards {
 
     /** Headers that Millrace sends to an authentication service, or that do not change its decision. */
     private static final String SENT_TO_AUTH =
-            "(?i)host|x-forwarded-(?:method|proto|host|uri|for|port|ssl)|x-original-(?:method|uri|url)|x-real-ip|x-scheme|x-auth-request-redirect";
+            "(?i)host|x-forwarded-(?:method|proto|host|uri|for|port|ssl)|x-original-(?:method|uri|url)|x-real-ip|x-request-id|x-scheme|x-auth-request-redirect";
 
     private RouteGuards() {}
 
@@ -216,7 +216,9 @@ final class RouteGuards {
     static void refuseSkipped(RouteDraft draft, NginxScope skipped, NginxScope applied) {
         refuseSkippedLimits(draft, skipped, applied);
         refuseMissing(draft, skipped.all("limit_rate"), applied.all("limit_rate"));
-        refuseMissing(draft, ResponseEdits.protectiveHeaders(skipped), ResponseEdits.protectiveHeaders(applied));
+        if (!draft.flow().isPage(skipped)) {
+            refuseMissing(draft, ResponseEdits.protectiveHeaders(skipped), ResponseEdits.protectiveHeaders(applied));
+        }
     }
 
     private static void refuseSkippedLimits(RouteDraft draft, NginxScope skipped, NginxScope applied) {

@@ -17,6 +17,13 @@ final class RouteWriter {
 
     /** Returns the routes that are not refused. */
     static List<RouteDraft> write(NginxContext context, FlowEnding end) {
+        return IndexPages.split(context, end).stream()
+                .flatMap(flow ->
+                        writePart(context, new FlowEnding(flow, end.kind(), end.directive(), end.status())).stream())
+                .toList();
+    }
+
+    private static List<RouteDraft> writePart(NginxContext context, FlowEnding end) {
         List<String> arguments = new ArrayList<>(ResponseEdits.arguments(end.flow()));
         if (end.kind() == Kind.PROXY) {
             arguments.add(end.directive().arg(0));
@@ -66,9 +73,7 @@ final class RouteWriter {
         draft.route().put("max-body", maxBody > LARGEST_MAX_BODY ? "off" : NginxValues.size(maxBody));
         if (maxBody <= LARGEST_MAX_BODY
                 && (draft.route().has("access") || draft.route().has("auth"))) {
-            draft.differsInGeneral(
-                    draft.flow().server.scope().block(),
-                    "a denied request gets 401 or 403 even if its body is too large");
+            draft.alwaysDiffers(draft.flow().server.scope().block());
         }
         if (NginxErrorPages.canShowOn(draft.route())) {
             NginxErrorPages.write(draft);

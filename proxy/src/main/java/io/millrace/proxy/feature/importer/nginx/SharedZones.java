@@ -3,39 +3,40 @@ package io.millrace.proxy.feature.importer.nginx;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
+import io.millrace.proxy.feature.importer.core.UniqueNames;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places the limits of an {@code http} block. nginx counts all users of a zone together, and Millrace each route and
- * listener alone. So a limit that routes share moves to their listener, and a zone that still has two counts is refused.
+ * Places the limits of an {@code http} block. Each zone becomes a {@code group}. A route has one limit of a kind, so
+ * where it needs two, one of them moves to its listener.
  */
 @NullMarked
 final class SharedZones {
 
-    /** The requests that nginx counts together. Limits by client address count each IP family apart. */
-    private record Count(Directive zone, String partition, boolean ipv6) {}
+    /** The requests that nginx counts together. */
+    private record Count(Directive zone, String partition) {}
 
     private final Translation out;
-    private final Set<Count> placed = new HashSet<>();
+    private final Map<Count, String> groups = new HashMap<>();
+    private final UniqueNames names = new UniqueNames();
 
     SharedZones(Translation out) {
         this.out = out;
     }
 
     /** Replaces the lists of {@link ZoneLimit} that the routes have under this key. */
-    void place(String key, ListenSocket socket, Mapping listener, List<Mapping> routes) {
+    void place(String key, Mapping listener, List<Mapping> routes) {
         ZoneLimit shared =
                 forListener(routes.stream().map(route -> limits(route, key)).toList());
         if (shared != null) {
-            listener.put(key, claim(shared, socket));
+            listener.put(key, grouped(shared));
         }
         for (Mapping route : routes) {
             List<ZoneLimit> own = new ArrayList<>(limits(route, key));
@@ -44,7 +45,7 @@ final class SharedZones {
                 route.put(key, isExempt ? "off" : null);
                 continue;
             }
-            route.put(key, claim(own.get(0), socket));
+            route.put(key, grouped(own.get(0)));
             own.stream()
                     .skip(1)
                     .forEach(limit -> out.refusedGuard(
@@ -66,7 +67,7 @@ final class SharedZones {
         routes.forEach(limits -> limits.forEach(limit -> uses.merge(limit, 1, Integer::sum)));
         boolean someHaveTwo = routes.stream().anyMatch(limits -> limits.size() > 1);
         return uses.entrySet().stream()
-                .filter(use -> use.getValue() > 1 || someHaveTwo)
+                .filter(use -> someHaveTwo)
                 .filter(use -> routes.stream().allMatch(limits -> tolerates(limits, use.getKey())))
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
@@ -77,27 +78,18 @@ final class SharedZones {
     private static boolean tolerates(List<ZoneLimit> route, ZoneLimit shared) {
         return route.isEmpty()
                 || route.stream()
-                        .anyMatch(own -> own.allowance() <= shared.allowance()
+                        .anyMatch(own -> (own.equals(shared) || !own.zone().equals(shared.zone()))
+                                && own.allowance() <= shared.allowance()
                                 && own.partition().equals(shared.partition())
                                 && Objects.equals(
                                         own.policy().get("by"), shared.policy().get("by")));
     }
 
-    private Mapping claim(ZoneLimit limit, ListenSocket socket) {
-        boolean byPeer = !limit.policy().has("by")
-                && !socket.has("proxy_protocol")
-                && socket.trustedProxies(out).isEmpty();
-        for (boolean ipv6 : List.of(false, true)) {
-            boolean counts =
-                    !byPeer || socket.addresses().stream().anyMatch(address -> address.startsWith("[") == ipv6);
-            if (counts && !placed.add(new Count(limit.zone(), limit.partition(), ipv6))) {
-                out.refusedGuard(
-                        limit.zone(),
-                        "several routes or listeners share this zone, and each would count on its own;"
-                                + " divide the limit between them");
-            }
-        }
-        return limit.policy();
+    private Mapping grouped(ZoneLimit limit) {
+        String group = groups.computeIfAbsent(
+                new Count(limit.zone(), limit.partition()),
+                count -> names.take(NginxValues.option(count.zone(), "zone", "").replaceFirst(":.*", "")));
+        return Mapping.of("group", group).putAll(limit.policy());
     }
 
     private static List<ZoneLimit> limits(Mapping route, String key) {

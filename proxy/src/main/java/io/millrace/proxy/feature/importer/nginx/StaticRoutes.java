@@ -7,8 +7,11 @@ import io.millrace.proxy.feature.importer.nginx.RequestFlow.FileAttempt;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -26,6 +29,7 @@ final class StaticRoutes {
     private final RequestFlow flow;
     private final FileAttempt first;
     private final Mapping files = new Mapping();
+    private final Set<String> suffixes = new LinkedHashSet<>();
 
     private StaticRoutes(RouteDraft draft) {
         this.draft = draft;
@@ -54,14 +58,18 @@ final class StaticRoutes {
         boolean forwards = end.kind() == Kind.PROXY;
         Directive root = first.scope().find("root", "alias");
         if (root == null) {
-            draft.differsInGeneral(
-                    flow.server.scope().block(), "without a root, no file is served from nginx's own html directory");
+            draft.alwaysDiffers(flow.server.scope().block());
             return forwards ? ProxyRoutes.write(draft) : ReturnRoutes.write(draft);
         }
         NginxText name = first.names().get(0);
         ProxyTarget backend = forwards ? ProxyRoutes.target(draft) : null;
         NginxUri sent = backend == null ? null : backend.sent(flow);
         NginxText path = forwards ? (sent == null ? NginxText.PATH : sent.path()) : pathBelowRoot(name);
+        String stripped = forwards && path.equals(NginxText.PATH) ? name.replacedPrefix() : null;
+        if (stripped != null && stripped.matches("(?:/" + FILE_NAME + "){1,4}/?")) {
+            files.put("strip-prefix", stripped.replaceFirst("/$", ""));
+            path = NginxText.of(stripped.endsWith("/") ? "/" : "").plus(new NginxText(name.afterStart()));
+        }
         List<String> roots = roots(path);
         Mapping rewrite = path.equals(NginxText.PATH)
                 ? new Mapping()
@@ -75,12 +83,15 @@ final class StaticRoutes {
                                     + " requests go to the backend; split the route by hand");
             return ProxyRoutes.write(draft);
         }
-        if (roots.isEmpty() || rewrite == null) {
+        if (roots.isEmpty() || rewrite == null || suffixes.size() > MAX_ITEMS) {
             return draft.refuse(
                     root, "the file name depends on more than the path; write a static route for each directory");
         }
         draft.route().put("static", files.put("root", Mapping.oneOrList(roots)));
         flow.files.forEach(attempt -> RouteGuards.refuseSkipped(draft, attempt.scope(), first.scope()));
+        if (!suffixes.isEmpty() && !suffixes.equals(Set.of("", "/"))) {
+            files.put("suffixes", List.copyOf(suffixes));
+        }
         index();
         if (forwards) {
             if (!ProxyRoutes.write(draft)) {
@@ -96,15 +107,21 @@ final class StaticRoutes {
                         "precompressed",
                         (first.scope().isOn("gzip_static") || first.scope().isOn("brotli_static")) ? true : null)
                 .put("follow-links", first.scope().isOn("disable_symlinks") ? null : true)
-                .put("optional", optional(roots));
+                .put(
+                        "optional",
+                        optional(
+                                files.get("fallback-root") instanceof String other
+                                        ? RequestFlow.plus(roots, other)
+                                        : roots));
         if (!roots.get(0).matches("(?s)/.*|\\$\\{.*")) {
-            draft.differs(root, "this directory is relative to the Millrace file");
+            draft.context()
+                    .out()
+                    .needsAction(
+                            root,
+                            draft.route(),
+                            "this directory is relative to the Millrace file; write its full name");
         }
-        draft.differsInGeneral(
-                root,
-                "Millrace uses its own media types, with UTF-8 for text. Names that start with a dot"
-                        + " (except .well-known) and directories without an index count"
-                        + " as missing, and a redirect to a directory has no host");
+        draft.alwaysDiffers(root);
         return true;
     }
 
@@ -124,10 +141,13 @@ final class StaticRoutes {
     }
 
     /** The directory that gives this file name when the path is appended; null if there is none. */
-    private static @Nullable String directory(NginxText name, NginxText path) {
+    private @Nullable String directory(NginxText name, NginxText path) {
         if (!name.afterStart().equals(path.afterStart())
                 || !name.start().endsWith(path.start())
-                || name.start().isEmpty()) {
+                || (name.start().isEmpty()
+                        && flow.files.stream()
+                                .anyMatch(
+                                        each -> !each.scope().value("root", "").equals("/")))) {
             return null;
         }
         String directory = name.start()
@@ -137,26 +157,35 @@ final class StaticRoutes {
     }
 
     private List<String> roots(NginxText path) {
-        Set<String> roots = new LinkedHashSet<>();
+        Map<String, Set<String>> roots = new LinkedHashMap<>();
         for (FileAttempt attempt : flow.files) {
             for (NginxText name : attempt.names()) {
                 String directory = directory(name, path);
                 if (directory != null && roots.size() < MAX_ITEMS) {
-                    roots.add(directory);
-                } else if (name.constant() == null) {
-                    draft.differs(
-                            attempt.directive(),
-                            "only the requested name and a directory's index are"
-                                    + " looked for, not a name such as $uri.html");
+                    List<String> own = attempt.suffixes().getOrDefault(name, List.of("", "/"));
+                    roots.computeIfAbsent(directory, key -> new HashSet<>()).addAll(own);
+                    suffixes.addAll(own);
+                } else if (name.constant() == null && attempt.scope().find("root", "alias") != null) {
+                    draft.context()
+                            .out()
+                            .refused(
+                                    attempt.directive(),
+                                    "only names that add a directory or a suffix to the path are looked for; add a route for the others");
                 }
             }
         }
-        return List.copyOf(roots);
+        if (suffixes.contains("") && roots.values().stream().anyMatch(own -> !own.contains(""))) {
+            draft.refuse(
+                    first.directive(),
+                    "nginx serves only some files of a directory here, and Millrace would serve all; check that they are public");
+        }
+        return List.copyOf(roots.keySet());
     }
 
     /** nginx finds the location of an index file anew, so one that a script or a guard would take must not be served. */
     private void index() {
         if (first.names().get(0).constant() != null
+                || !suffixes.contains("/")
                 || flow.requests().patterns(RequestCheck.Subject.PATH).stream()
                         .anyMatch(path -> path.rejectsAll("", "/"))) {
             return;
@@ -221,15 +250,18 @@ final class StaticRoutes {
             String below = fixed.replaceAll("/+", "/").startsWith(root + "/")
                     ? fixed.replaceAll("/+", "/").substring(root.length())
                     : "";
+            if (below.isEmpty() && fixed.lastIndexOf('/') > 0) {
+                below = fixed.substring(fixed.lastIndexOf('/'));
+                files.put("fallback-root", fixed.substring(0, fixed.lastIndexOf('/')));
+            }
             if (below.matches("(?:/" + FILE_NAME + "){1,32}")) {
                 files.put("fallback", below);
                 noteHeaders(last.scope());
             } else {
-                draft.context()
-                        .out()
-                        .refused(first.directive(), "the fallback must be below the same root; move or link it there");
+                files.put("fallback-root", null);
+                draft.context().out().refused(first.directive(), "the fallback needs a plain file name; correct it");
             }
-        } else if (end.status() < 400) {
+        } else if (end.status() < 400 && end.status() != 204) {
             draft.context()
                     .out()
                     .refused(
@@ -246,7 +278,7 @@ final class StaticRoutes {
             FileTypes.refuseIfRestricted(draft, other);
         }
         Directive own = other.find("add_header", "expires");
-        if (own != null && !own.equals(first.scope().find("add_header", "expires"))) {
+        if (own != null && !flow.isPage(other) && !own.equals(first.scope().find("add_header", "expires"))) {
             draft.differs(own, "does not apply to the file when it is served as an index or fallback");
         }
     }

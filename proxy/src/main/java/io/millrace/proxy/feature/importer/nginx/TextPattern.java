@@ -156,7 +156,11 @@ final class TextPattern {
         if (isFinite() || (kind == Kind.NAMES && other.kind == Kind.NAMES)) {
             return values.stream().allMatch(other::accepts);
         }
-        return equals(other) || other.acceptsAllFrom(head);
+        return equals(other)
+                || (kind == Kind.REGEX
+                        && other.kind == Kind.REGEX
+                        && other.value().equals(value() + "(.*)"))
+                || other.acceptsAllFrom(head);
     }
 
     /** Whether provably no text is accepted by both. */

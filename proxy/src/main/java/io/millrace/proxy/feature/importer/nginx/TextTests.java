@@ -149,7 +149,11 @@ final class TextTests {
             return text.after(pattern.head());
         }
         TextPattern original = text.replacedPrefix() == null ? null : onClientPath(text, pattern);
-        return original == null ? NginxText.UNKNOWN : NginxText.of(new Group(original.value(), number));
+        PathTail rewritten = original == null ? PathTail.of(text) : null;
+        original = rewritten == null ? original : rewritten.onClientPath(pattern);
+        return original == null
+                ? NginxText.UNKNOWN
+                : NginxText.of(new Group(original.value(), number + (rewritten == null ? 0 : rewritten.groups())));
     }
 
     private static Translated translate(NginxText text, TextPattern pattern) {
@@ -165,7 +169,7 @@ final class TextTests {
         if (!text.variable().isEmpty()) {
             return onVariable(text.variable(), pattern);
         }
-        if (pattern.acceptsAllFrom(text.start())) {
+        if (pattern.acceptsAllFrom(text.start()) || pattern.suffixes().stream().anyMatch(text.end()::endsWith)) {
             return Translated.of(true);
         }
         if (pattern.kind() != Kind.NAMES && pattern.rejectsAll(text.start(), text.end())) {
@@ -176,6 +180,17 @@ final class TextTests {
                 && text.replacedPrefix() != null
                 && !pattern.suffixes().isEmpty()) {
             original = pattern;
+        }
+        PathTail tail = original == null ? PathTail.of(text) : null;
+        if (tail != null) {
+            if (pattern.acceptsAllFrom(tail.start()) || pattern.rejectsAll(tail.start(), "")) {
+                return Translated.of(pattern.acceptsAllFrom(tail.start()));
+            }
+            original = !pattern.suffixes().isEmpty()
+                            && tail.start().endsWith("/")
+                            && tail.before().endsWith("/")
+                    ? pattern
+                    : tail.onClientPath(pattern.simplified());
         }
         return original == null ? Translated.UNKNOWN : onPath(original);
     }

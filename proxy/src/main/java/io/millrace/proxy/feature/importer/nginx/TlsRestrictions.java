@@ -1,12 +1,16 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.TlsAlgorithms;
 import io.millrace.proxy.feature.importer.core.Translation;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Refuses TLS settings that demand more than Millrace's profiles do.
+ * Translates or refuses TLS settings that demand more than Millrace's profiles do.
  * Each {@code prefix} is "ssl", "proxy_ssl" or "grpc_ssl".
  */
 @NullMarked
@@ -21,17 +25,57 @@ final class TlsRestrictions {
                 && protocols.args().stream().noneMatch("TLSv1.2"::equalsIgnoreCase);
     }
 
+    /** Writes the ciphers and curves that all servers of a listener allow. */
+    static void narrow(List<NginxScope> servers, Mapping tls, Translation out) {
+        List<String> ciphers = new ArrayList<>(TlsAlgorithmLists.ALL.ciphers());
+        List<String> curves = new ArrayList<>(TlsAlgorithmLists.ALL.curves());
+        for (NginxScope server : servers) {
+            Directive list = server.find("ssl_ciphers");
+            if (list != null && TlsAlgorithms.ciphersAreStricter(list.arg(0), isModern(server, "ssl"))) {
+                ciphers.removeIf(cipher -> !allows(list.arg(0), cipher));
+                put(tls, "ciphers", ciphers, list, out);
+            }
+            Directive groups = server.find("ssl_ecdh_curve");
+            if (groups != null && TlsAlgorithms.curvesAreStricter(groups.arg(0))) {
+                curves.retainAll(
+                        List.of(groups.arg(0).replace("secp384r1", "P-384").split(":", -1)));
+                put(tls, "curves", curves, groups, out);
+            }
+        }
+    }
+
+    private static void put(Mapping tls, String key, List<String> allowed, Directive directive, Translation out) {
+        if (allowed.isEmpty()) {
+            out.refusedGuard(directive, "it allows none of Millrace's " + key + "; choose tls." + key);
+        } else {
+            tls.put(key, List.copyOf(allowed));
+            out.translated(directive);
+        }
+    }
+
+    /** Whether an OpenSSL list has an ECDHE suite with this cipher, and excludes none. */
+    private static boolean allows(String list, String cipher) {
+        String bits = cipher.replaceAll("\\D", "");
+        String set = "(?:ALL|DEFAULT|HIGH|TLSv1\\.2|k?(?:ECDHE|EECDH)|ECDH|aRSA|a?ECDSA|"
+                + (cipher.startsWith("AES")
+                        ? "AES(?:GCM|" + bits + ")?|ECDHE-\\w+-AES" + bits + "-GCM-SHA(?:256|384))"
+                        : "CHACHA20|ECDHE-\\w+-CHACHA20-POLY1305)");
+        String selects = set + "(?:\\+" + set + "){0,8}";
+        List<String> items = List.of(list.split("[:, ]+|(?=@)", -1));
+        return items.stream().anyMatch(item -> item.matches(selects))
+                && items.stream().noneMatch(item -> item.matches("[!-](?!ALL$)" + selects));
+    }
+
     static void check(NginxScope scope, String prefix, boolean verifiesPeer, Translation out) {
         Directive ciphers = scope.find(prefix + "_ciphers");
-        if (ciphers != null && TlsAlgorithms.ciphersAreStricter(ciphers.arg(0), isModern(scope, prefix))) {
+        if (ciphers != null
+                && !(prefix.equals("ssl") && !ciphers.arg(0).matches(".*@SECLEVEL=[3-9].*"))
+                && TlsAlgorithms.ciphersAreStricter(ciphers.arg(0), isModern(scope, prefix))) {
             out.refusedGuard(
                     ciphers,
                     "Millrace always offers AES-128-GCM, AES-256-GCM and ChaCha20; check that your policy allows them");
         }
-        Directive curves = scope.find(prefix + "_ecdh_curve");
-        if (curves != null && TlsAlgorithms.curvesAreStricter(curves.arg(0))) {
-            out.refusedGuard(curves, "Millrace always offers X25519 and P-256; check that your policy allows them");
-        }
+
         Directive depth = scope.find(prefix + "_verify_depth");
         if (depth != null && verifiesPeer) {
             out.refusedGuard(

@@ -38,10 +38,6 @@ final class Upstreams {
                 .forEach(upstream -> defined.putIfAbsent(upstream.arg(0).toLowerCase(Locale.ROOT), upstream));
     }
 
-    boolean isDefined(String name) {
-        return defined.containsKey(name.toLowerCase(Locale.ROOT));
-    }
-
     /** The key of {@code hash.on} or {@code rate-limit.by} for a header, cookie or parameter; otherwise null. */
     static @Nullable Mapping requestValue(String variable) {
         String[] parts = variable.split("_", 2);

@@ -84,9 +84,10 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
                 ? draft.flow().server.name()
                 : Objects.requireNonNullElse(key.constant(), "");
         NginxValues values = draft.context().values();
+        draft.alwaysDiffers(limit);
         if (!isRate) {
             int max = values.number(limit, limit.arg(1), 1, 65_535);
-            draft.differsInGeneral(limit, "excess requests get 429");
+
             return new ZoneLimit(zone, partition, policy.put("max", max), max);
         }
         long perMinute = Long.parseLong(rate.replaceFirst("r.*", "")) * (rate.endsWith("s") ? 60 : 1);
@@ -94,14 +95,10 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
         int undelayed = limit.args().contains("nodelay")
                 ? burst
                 : values.number(limit, NginxValues.option(limit, "delay", "0"), 0, 999_999_999);
-        if ((burst - undelayed) * 60L > perMinute) {
-            draft.refuse(
-                    limit,
-                    "nginx spreads this burst over more than a second, and Millrace forwards it at once;"
-                            + " lower the burst, or add nodelay and import again");
-        }
-        draft.differsInGeneral(limit, "excess requests get 429, and none is delayed");
-        policy.put("rate", rate.replace("r/", "/")).put("burst", burst + 1);
+
+        policy.put("rate", rate.replace("r/", "/"))
+                .put("burst", burst + 1)
+                .put("delay-after", undelayed < burst ? Integer.valueOf(undelayed + 1) : null);
         return new ZoneLimit(zone, partition, policy, perMinute);
     }
 

@@ -40,16 +40,10 @@ class NginxGuardsTest {
             if | underscores_in_headers on; location / { if ($http_x_debug) { return 403; } APP }
             if | location / { if (-f /down) { return 503; } APP }
             map | map $http_key $k { k ""; default $remote_addr; } limit_req_zone $k zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
-            limit_req_zone | listen 80; listen 81; location / { limit_req zone=slow; APP }
-            limit_req_zone | location /a { limit_req zone=slow; APP } location /b { limit_req zone=slow burst=5; APP }
-            limit_req_zone | limit_req zone=slow; location /a { APP } location /b { limit_req zone=fast; APP }
             limit_req_zone | limit_req_zone $uri zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
             limit_req_zone | limit_req_zone $host zone=z:1m rate=1r/s sync;
-            limit_req | location / { limit_req zone=fast burst=10; APP }
-            limit_req | location / { limit_req zone=slow burst=5 delay=4; APP }
             keepalive_requests | upstream a { server a:1; keepalive_requests 1; } location / { grpc_pass a; }
             limit_req | auth_request /a; location = /a { internal; limit_req zone=slow; APP }
-            limit_conn_zone | server_name a; limit_conn each 1; limit_conn site 9; location /a { APP }
             limit_conn | location / { limit_conn other 1; APP }
             limit_conn | stream { server { listen 25; limit_conn each 1; proxy_pass a:25; } }
             limit_rate | location / { limit_rate $upstream_http_rate; APP }
@@ -59,7 +53,7 @@ class NginxGuardsTest {
             upstream | upstream a { server a:1 max_conns=1; } location / { APP } location /g { grpc_pass a; }
             client_max_body_size | location / { client_max_body_size ${SIZE}; APP }
             large_client_header_buffers | server { } server { server_name b; large_client_header_buffers 2 1k; }
-            server | server { underscores_in_headers on; } server { server_name b; }
+            server | server { underscores_in_headers on; } server { server_name b; location / { APP } }
             max_ranges | max_ranges 0;
             auth_delay | auth_delay 3s;
             disable_symlinks | disable_symlinks if_not_owner;
@@ -67,16 +61,11 @@ class NginxGuardsTest {
             types | location / { root /srv; types { } try_files $uri @a; } location @a { APP }
             types | location / { APP } location /f/ { internal; root /srv; types { } }
             try_files | location = / { root /srv; try_files /down.html $uri @a; } location @a { APP }
-            try_files | location / { root /srv; try_files $uri/index.html =404; }
             try_files | location / { root /srv; try_files /down.html $uri =404; }
             add_header | location / { add_header Content-Security-Policy $msec; APP }
-            add_header | root /srv; location = /index.html { add_header X-Frame-Options DENY; }
             add_header | location / { root /srv; add_header Cache-Control private; try_files $uri @a; } location @a { APP }
             more_clear_headers | location / { more_clear_headers -s 500 X-Trace; APP }
             error_page | location / { proxy_intercept_errors on; error_page 500 /missing.html; APP }
-            proxy_cookie_path | location /a/ { proxy_cookie_path / /a/; APP }
-            proxy_cookie_domain | location / { proxy_cookie_domain a.test app.a.test; APP }
-            proxy_cookie_flags | location / { proxy_cookie_flags theme nohttponly; APP }
             proxy_set_header | location / { proxy_set_header Upgrade ""; APP }
             proxy_set_header | location / { proxy_set_header Host $hostname; APP }
             proxy_set_header | HTTPS location / { proxy_set_header X-Dn $ssl_client_s_dn; APP }
@@ -91,11 +80,11 @@ class NginxGuardsTest {
             listen | listen 80 setfib=1;
             server_name | server { } server { server_name $hostname; deny all; }
             include | location / { include /nowhere/*.conf; APP }
-            ssl_reject_handshake | server { listen 443 ssl; ssl_reject_handshake on; } server { HTTPS server_name a; }
             ssl_protocols | server { HTTPS } server { HTTPS server_name b; ssl_protocols TLSv1.3; }
-            ssl_ciphers | HTTPS ssl_ciphers ECDHE-RSA-AES256-GCM-SHA384;
-            ssl_ciphers | HTTPS ssl_ciphers HIGH:!CHACHA20;
-            ssl_ecdh_curve | HTTPS ssl_ecdh_curve secp384r1;
+            ssl_ciphers      | HTTPS ssl_ciphers DHE-RSA-AES256-GCM-SHA384;
+            ssl_ecdh_curve   | HTTPS ssl_ecdh_curve secp521r1;
+            proxy_cookie_path| location / { proxy_cookie_path / /$cookie_a; APP }
+            try_files        | root /srv; try_files /cache$uri.html $uri =404;
             ssl_conf_command | HTTPS ssl_conf_command MinProtocol TLSv1.3;
             ssl_conf_command | HTTPS ssl_conf_command Ciphersuites TLS_AES_256_GCM_SHA384;
             proxy_ssl_verify_depth | location / { proxy_pass https://a; proxy_ssl_verify on; proxy_ssl_verify_depth 1; }
@@ -115,7 +104,7 @@ class NginxGuardsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            concurrency-limit: {by: route, max: 9} | server_name a; location / { limit_conn each 1; limit_conn site 9; APP }
+            {group: site, by: route, max: 9}       | server_name a; location / { limit_conn each 1; limit_conn site 9; APP }
             rate: 1/m | limit_req zone=fast; location /a { APP } location /login { limit_req zone=slow; APP }
             rate: 1/m | server { listen 80; listen [::]:80; location / { limit_req zone=slow; APP } } server { server_name b; }
             burst: 10 | location / { limit_req zone=fast burst=9; APP }
@@ -137,7 +126,21 @@ class NginxGuardsTest {
             deny: [0.0.0.0/0, '::/0'] | stream { server { listen [::]:25; allow 10.0.0.1; deny all; proxy_pass a:25; } }
             X-Secret | proxy_hide_header X-Secret; location / { grpc_hide_header X-Other; APP }
             X-Accel-Redirect | location / { proxy_pass_header Server; APP }
-            responses: true | location /a/ { proxy_cookie_path / /a/; proxy_pass http://a/; }
+            group: slow                            | listen 80; listen 81; location / { limit_req zone=slow; APP }
+            group: slow                            | location /a { limit_req zone=slow; APP } location /b { limit_req zone=slow burst=5; APP }
+            group: fast                            | limit_req zone=slow; location /a { APP } location /b { limit_req zone=fast; APP }
+            delay-after: 1                         | location / { limit_req zone=fast burst=10; APP }
+            delay-after: 5                         | location / { limit_req zone=slow burst=5 delay=4; APP }
+            group: site                            | server_name a; limit_conn each 1; limit_conn site 9; location /a { APP }
+            suffixes: [/index.html]                | location / { root /srv; try_files $uri/index.html =404; }
+            X-Frame-Options: DENY                  | root /srv; location = /index.html { add_header X-Frame-Options DENY; }
+            $1/a/                                  | location /a/ { proxy_cookie_path / /a/; APP }
+            $1app.a.test$2                         | location / { proxy_cookie_domain a.test app.a.test; APP }
+            theme                                  | location / { proxy_cookie_flags theme nohttponly; APP }
+            unknown-names: strict                  | server { listen 443 ssl; ssl_reject_handshake on; } server { HTTPS server_name a; }
+            ciphers: [AES-256-GCM]                 | HTTPS ssl_ciphers ECDHE-RSA-AES256-GCM-SHA384;
+            [AES-128-GCM, AES-256-GCM]             | HTTPS ssl_ciphers HIGH:!CHACHA20;
+            curves: [P-384]                        | HTTPS ssl_ecdh_curve secp384r1;
             status: 301 | if ($arg_page) { return 301 /new; } location / { APP } location /a { deny all; }
             stale-if-error: 0s | location / { proxy_cache c; proxy_cache_use_stale updating; APP }
             query: {fresh | location / { proxy_cache c; proxy_cache_bypass $arg_fresh; APP }
@@ -167,7 +170,7 @@ class NginxGuardsTest {
     void aTraceRequestDoesNotUseUpASharedLimit() throws Exception {
         assertThat(
                         valid(
-                                "limit_req zone=slow; limit_conn each 1; location /a { APP } location /b { proxy_pass http://b; }"))
+                                "limit_req zone=slow; limit_conn each 1; limit_req zone=fast; limit_conn site 9; server_name a; location /a { APP } location /b { proxy_pass http://b; }"))
                 .containsPattern("TRACE.*405.*rate-limit: off, concurrency-limit: off");
     }
 

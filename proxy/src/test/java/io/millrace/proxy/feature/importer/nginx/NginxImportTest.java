@@ -54,7 +54,11 @@ class NginxImportTest {
                     limits: {head: 32KiB, target: 8KiB}
                     route-order: file
                     max-body: 1MiB
-                    response-headers: {remove: [Server, X-Accel-*]}
+                    response-headers:
+                      - {remove: [Server, X-Accel-*]}
+                      - replace:
+                          - {name: Location, regex: '^http://app/', to: 'http://%{host}/'}
+                          - {name: Refresh, regex: '(?i:url=)http://app/', to: url=/}
                     routes:
                       - {match: {method: TRACE}, respond: {status: 405}}
                       - {pool: app}
@@ -92,7 +96,7 @@ class NginxImportTest {
             upstream u { hash $cookie_id; sticky cookie s; server a:1 max_conns=5; server b:1 down; } | on: {cookie: id}
             location / { grpc_pass grpcs://api.test; }                                       | upstream-protocol: h2
             location / { proxy_pass https://api.test; }                                      | tls: {verify: false}
-            location / { proxy_pass http://a; proxy_cache c; proxy_cache_valid 200 5m; }     | default-ttl: 5m
+            location / { proxy_pass http://a; proxy_cache c; proxy_cache_valid 200 5m; }     | ttl: 5m
             location / { proxy_pass http://a; proxy_next_upstream http_502; }                | statuses: [502]
             location / { proxy_pass http://a; limit_rate 125000; limit_rate_after 1m; }      | {rate: 1000kbit, after: 1MiB}
             location / { proxy_pass http://a; proxy_set_header X-Id $connection; }           | remove: [X-Id]

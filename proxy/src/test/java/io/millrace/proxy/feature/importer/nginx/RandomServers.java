@@ -120,6 +120,10 @@ final class RandomServers {
 
     private String rewrite() {
         String flag = pick(List.of("", " last", " break", " redirect"));
+        if (random.nextInt(3) == 0) {
+            return "rewrite " + pick(List.of("^/[ab]+/(.*) /$1", "^/(a|ab)(/.*)$ $2", "^/[^/]+/b(.*) /a/$1")) + flag
+                    + "; ";
+        }
         return "rewrite ^" + path() + pick(List.of("/(.*)$ " + path() + "/$1", "(/.*)$ $1", "$ " + path())) + flag
                 + "; ";
     }

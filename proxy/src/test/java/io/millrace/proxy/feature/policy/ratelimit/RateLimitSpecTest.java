@@ -22,6 +22,7 @@ final class RateLimitSpecTest {
             rate-limit: { rate: 1/s, by: header }                  | 49 | one of the keys header
             rate-limit: { rate: 1/s, by: { claim: sub } }          | 32 | no token is verified
             rate-limit: { rate: 1/s, scope: global }               | 52 | node, cluster
+            rate-limit: { rate: 1/s, group: a, scope: cluster }    | 52 | beside scope: cluster
             rate-limit: { burst: 5 }                                | 32 | missing key "rate"
             """)
     void reportsAMistakeOnceWithItsPosition(String keys, int column, String message) {

@@ -74,4 +74,19 @@ final class TokenBucketsTest {
 
         assertThat(buckets.size()).isLessThanOrEqualTo(100);
     }
+
+    @Test
+    void aLimitOfAGroupHasItsOwnBurstAndDelay() {
+        TokenBuckets buckets = buckets(10, 1);
+        RateLimitConfig wide = new RateLimitConfig(
+                LimitKey.By.SOURCE, null, 10, Duration.ofSeconds(1), 1000, 100, RateLimitConfig.Scope.NODE, "g", 2);
+        buckets.makeRoomFor(wide);
+        LimitKey.Lookup taker = buckets.takerFor(wide);
+        for (int taken = 1; taken <= 1000; taken++) {
+            assertThat(taker.apply(0, 7)).isEqualTo(Math.min(0, 2 - taken) * 100L * MILLI);
+        }
+        assertThat(taker.apply(0, 7)).isEqualTo(100 * MILLI);
+        nowNanos += 60_000 * MILLI;
+        assertThat(buckets.take(0, 7)).isEqualTo(40_000 * MILLI);
+    }
 }
