@@ -113,7 +113,10 @@ final class FileSearch {
         List<Directive> index = scope.all("index");
         return index.isEmpty()
                 ? List.of("index.html")
-                : index.stream().flatMap(each -> each.args().stream()).toList();
+                : index.stream()
+                        .flatMap(each -> each.args().stream())
+                        .map(name -> name.replaceFirst("^/(?=[^/]+$)", ""))
+                        .toList();
     }
 
     /** Unknown without a {@code root}, or with one that depends on more than the path. */

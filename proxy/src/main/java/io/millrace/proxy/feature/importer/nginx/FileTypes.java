@@ -44,6 +44,28 @@ final class FileTypes {
                         .forEach(extension -> byExtension.put(extension.toLowerCase(Locale.ROOT), entry.arg(0))));
     }
 
+    private FileTypes(List<Directive> blocks) {
+        this.blocks = blocks;
+        this.otherwise = "";
+    }
+
+    /** The types that keep browsers from running files, which leaves a fallback page its own. */
+    private FileTypes onlyRestrictions() {
+        FileTypes restrictions = new FileTypes(blocks);
+        ACTIVE_EXTENSIONS.stream()
+                .filter(extension -> !typeOf(extension).matches(ACTIVE_TYPE))
+                .forEach(extension -> restrictions.byExtension.put(extension, typeOf(extension)));
+        return restrictions;
+    }
+
+    /** Whether all that an attempt serves under another name than the requested one is a page that may run. */
+    private boolean runsPages(FileAttempt attempt) {
+        return Stream.concat(
+                        attempt.names().stream().map(NginxText::end),
+                        attempt.suffixes().values().stream().flatMap(List::stream))
+                .allMatch(name -> name.length() <= 1 || typeOf(name).matches(ACTIVE_TYPE));
+    }
+
     static boolean isStandard(Directive types) {
         return types.file().path().endsWith("mime.types");
     }
@@ -59,6 +81,13 @@ final class FileTypes {
                         && attempt.names().size() == 1
                         && !attempt.extendsNames()) {
                     return types.byName(flow, attempt, out);
+                }
+                if (end.kind() == FlowEnding.Kind.FILES
+                        && types.typeOf("html").matches(ACTIVE_TYPE)
+                        && flow.files.stream()
+                                .allMatch(each -> new FileTypes(each.scope()).blocks.equals(types.blocks)
+                                        && types.runsPages(each))) {
+                    return types.onlyRestrictions().byName(flow, attempt, out);
                 }
                 types.refuse(out);
             }

@@ -27,7 +27,7 @@ final class KnownDirectives {
             quic_(?:bpf|gso|retry|host_key|active_connection_id_limit) http3(?:_hq|_max_concurrent_streams|_stream_buffer_size)?
             sendfile(?:_max_chunk)? tcp_nopush tcp_nodelay aio(?:_write)? directio(?:_alignment)? read_ahead postpone_output send_lowat
             (?:client_body|proxy|grpc|ssl|preread|subrequest_output|mp4|mp4_max)_buffer_size (?:output|proxy|gzip|gunzip|brotli|zstd)_buffers
-            proxy_(?:busy_buffers_size|(?:request_)?buffering|temp_path|temp_file_write_size|max_temp_file_size)
+            proxy_(?:busy_buffers_size|temp_path|temp_file_write_size)
             (?:connection|request)_pool_size (?:types|server_names|variables|map|referer|proxy_headers)_hash_(?:max|bucket)_size
             client_body_(?:temp_path|in_file_only|in_single_buffer) open_log_file_cache open_file_cache(?:_errors|_min_uses|_valid)?
             lingering_(?:close|time|timeout) reset_timedout_connection (?:proxy|grpc)_(?:socket_keepalive|ssl_session_reuse)
@@ -64,7 +64,7 @@ final class KnownDirectives {
             proxy_cache proxy_cache_lock(?:_age|_timeout)? proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
             ssl_(?:certificate|certificate_key|password_file|protocols|session_tickets|reject_handshake|preread|alpn)
             ssl_(?:verify_client|verify_depth|client_certificate|trusted_certificate|crl)
-            least_conn least_time fair random ip_hash hash sticky
+            proxy_(?:(?:request_)?buffering|max_temp_file_size) least_conn least_time fair random ip_hash hash sticky
             """);
 
     private static final Pattern ALWAYS_DIFFERENT = names("ssl_ciphers (?:proxy_|grpc_)?send_timeout");

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ProxyRoutes {
 
+    private static final long BUFFERED_BY_DEFAULT = 1L << 30;
+    private static final long BUFFERED_IN_MEMORY = 32 << 10;
+    private static final long MAX_BUFFERED = 1L << 40;
+
     private final RouteDraft draft;
     private final NginxScope scope;
     private final Mapping route;
@@ -81,6 +85,7 @@ final class ProxyRoutes {
         retries();
         if (target.module().equals("proxy")) {
             new CacheRules(draft).write();
+            buffering();
         }
         internalRedirects();
         draft.alwaysDiffers(pass);
@@ -99,6 +104,28 @@ final class ProxyRoutes {
         route.put("timeouts", read.equals(shared.get("response-head")) ? null : wanted);
     }
 
+    private boolean buffersRequests() {
+        return target.module().equals("proxy")
+                && !scope.value("proxy_request_buffering", "on").equalsIgnoreCase("off");
+    }
+
+    /** nginx stores a request's body of any size, and a response in its memory buffers even without a file. */
+    private void buffering() {
+        long request = Math.min(Math.max(draft.flow().maxBody, BUFFERED_BY_DEFAULT), MAX_BUFFERED);
+        long file = draft.context().values().bytes(scope.find("proxy_max_temp_file_size"), BUFFERED_BY_DEFAULT);
+        long response = Math.min(Math.max(file, BUFFERED_IN_MEMORY), MAX_BUFFERED);
+        boolean buffersResponses = !scope.value("proxy_buffering", "on").equalsIgnoreCase("off");
+        Mapping buffering = Mapping.of("request", buffersRequests() ? bufferSize(request) : "off")
+                .put("response", buffersResponses ? bufferSize(response) : "off");
+        if (buffersRequests() || buffersResponses) {
+            route.put("buffering", buffering.isEmpty() ? "on" : buffering);
+        }
+    }
+
+    private static @Nullable Object bufferSize(long bytes) {
+        return bytes == BUFFERED_BY_DEFAULT ? null : NginxValues.size(bytes);
+    }
+
     private void retries() {
         Directive next = scope.find(target.module() + "_next_upstream");
         List<String> causes = next == null ? List.of() : next.args();
@@ -110,13 +137,16 @@ final class ProxyRoutes {
         String tries = causes.contains("off") ? "1" : scope.value(target.module() + "_next_upstream_tries", "0");
         Mapping retries = Mapping.of(
                         "count", tries.matches("[1-9]") ? Integer.valueOf(Integer.parseInt(tries) - 1) : null)
-                .put("statuses", statuses.isEmpty() ? null : statuses);
+                .put("statuses", statuses.isEmpty() ? null : statuses)
+                .put(
+                        "methods",
+                        causes.contains("non_idempotent") && buffersRequests()
+                                ? List.of("POST", "PATCH", "LOCK")
+                                : null);
         route.put("retries", retries.isEmpty() ? null : retries);
         if (next != null) {
             draft.differsInGeneral(
-                    next,
-                    "a failed connect always moves on to another endpoint, a"
-                            + " timeout does not, and a POST is never sent twice");
+                    next, "a failed connect always moves on to another endpoint, and a timeout only with http_504");
         }
     }
 

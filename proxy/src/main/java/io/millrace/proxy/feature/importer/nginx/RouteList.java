@@ -85,6 +85,7 @@ final class RouteList {
         listener.put("route-order", "file").put("path-form", usesPath ? "decoded" : null);
         share(listener, "max-body", route -> route.has("max-body"));
         share(listener, "compression", route -> !route.has("redirect") && !route.has("respond"));
+        share(listener, "buffering", RouteList::forwards);
         shareIfEqual(listener, "request-headers", RouteList::forwards);
         shareIfEqual(listener, "error-pages", NginxErrorPages::canShowOn);
         shareResponseHeaders(listener);

@@ -114,6 +114,9 @@ class NginxGuardsTest {
             protocol: https | HTTPS ssl_conf_command Ciphersuites TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384;
             else: a | root /srv; try_files $uri/index.html $uri @a; location @a { APP }
             cookie: SID | limit_req_zone $cookie_SID zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
+            {request: 4GiB, response: 32KiB}       | location / { client_max_body_size 4g; proxy_max_temp_file_size 0; APP }
+            buffering: {response: off}             | location / { proxy_buffering off; APP }
+            buffering: off                         | location /a { APP } location /b { proxy_pass http://b; } location /g { grpc_pass a; }
             per-endpoint: 2 | upstream a { server a:1 max_conns=9; server b:1 max_conns=2; }
             idle-connections: {max: 0} | location / { proxy_set_header Connection close; APP }
             {head: 2KiB, target: 1KiB} | large_client_header_buffers 2 1k; listen 80 default_server backlog=9;

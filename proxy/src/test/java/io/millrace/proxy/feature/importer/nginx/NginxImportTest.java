@@ -54,6 +54,7 @@ class NginxImportTest {
                     limits: {head: 32KiB, target: 8KiB}
                     route-order: file
                     max-body: 1MiB
+                    buffering: on
                     response-headers:
                       - {remove: [Server, X-Accel-*]}
                       - replace:

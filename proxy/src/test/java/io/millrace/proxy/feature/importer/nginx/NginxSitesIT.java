@@ -12,7 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.importer.PeerComparison;
 import io.millrace.proxy.feature.importer.PeerComparison.Reported;
 import io.millrace.proxy.feature.importer.SampleRequest;
+import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.tls.Certificates;
@@ -45,7 +47,8 @@ class NginxSitesIT {
                 "docs/index.html",
                 "index.html",
                 "app.html",
-                "sub/x.html");
+                "sub/x.html",
+                "a.svg");
         List<String> servers = List.of(
                 "try_files $uri $uri.html $uri/ =404;",
                 "try_files $uri $uri/ $uri.html =404;",
@@ -53,6 +56,7 @@ class NginxSitesIT {
                 "try_files $uri/index.html $uri.html $uri @app;",
                 "try_files $uri/index.html @app;",
                 "try_files $uri /index.html;",
+                "types { text/html html; } try_files $uri /app.html;",
                 "try_files $uri$args $uri$args/ /index.html;",
                 "location / { try_files $uri @html; } location @html { rewrite ^(.*)$ $1.html last; } location ~ \\.html$ { try_files $uri =404; }",
                 "location /s/ { alias @DIR@/sub/; try_files $uri @app; }",
@@ -76,6 +80,7 @@ class NginxSitesIT {
                     "/docs",
                     "/docs/",
                     "/none",
+                    "/a.svg",
                     "/s/x",
                     "/s/x.html",
                     "/s/none",
@@ -309,6 +314,51 @@ class NginxSitesIT {
                 }
                 return succeeded;
             });
+        }
+    }
+
+    @Test
+    void bodiesAreBufferedUnlessTheSourceSaysOtherwise(@TempDir Path directory) throws Exception {
+        try (PeerComparison comparison = comparison(directory, """
+                upstream two { server @B@; server @A@; }
+                server { listen 8080; proxy_http_version 1.1;
+                location / { proxy_pass http://a; }
+                location /off { proxy_request_buffering off; proxy_pass http://a; }
+                location /again { proxy_next_upstream http_503 non_idempotent; proxy_pass http://two; }
+                location /large { proxy_pass http://c; }
+                }
+                """)) {
+            Semaphore sent = new Semaphore(0);
+            int large = 32 << 20;
+            comparison
+                    .backend("A")
+                    .script(BackendScript.http(request ->
+                            Answers.ok(request.fields().all("Content-Length") + " " + request.body().length, "")));
+            comparison
+                    .backend("B")
+                    .script(BackendScript.http(request -> "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"));
+            comparison.backend("C").script(connection -> {
+                while (connection.requestOrNull() != null) {
+                    connection.send(Answers.ok("x".repeat(large), ""));
+                    sent.release();
+                }
+            });
+            assertBoth(
+                    comparison, List.of("[524288] 524288", "[] 524288", "[524288] 524288", "[524288] 524288"), () -> {
+                        List<String> seen = new ArrayList<>();
+                        try (RawClient client = RawClient.over(connect("127.0.0.1"))) {
+                            for (String path : List.of("/", "/off", "/again", "/again")) {
+                                seen.add(client.exchange("POST " + path
+                                                + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n80000\r\n"
+                                                + "x".repeat(0x80000) + "\r\n0\r\n\r\n")
+                                        .text());
+                            }
+                            client.send("GET /large HTTP/1.1\r\nHost: a\r\n\r\n");
+                            Await.until("the backend is free before the client reads", sent::tryAcquire);
+                            assertThat(client.response().text().length()).isEqualTo(large);
+                        }
+                        return seen;
+                    });
         }
     }
 
