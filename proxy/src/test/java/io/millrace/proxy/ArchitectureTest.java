@@ -55,7 +55,8 @@ class ArchitectureTest {
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream backend.overload
             net.egress net.proxyprotocol net.quic net.tls net.tls.keys net.tls.hello net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.outcome stats.trace
-            config.ConfigReader config.spec config.route config config.policy config.tls config.value config.schema
+            config.ConfigReader config.include
+            config.spec config.route config config.policy config.tls config.value config.schema
                 config.ConfigProblem""".split("\\s+"));
 
     /** Released classes that stay in {@code config}, but have the place in the order that their value names. */

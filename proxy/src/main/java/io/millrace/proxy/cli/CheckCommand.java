@@ -1,8 +1,10 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.control.client.ConfigFile;
@@ -12,6 +14,7 @@ import io.millrace.proxy.node.CookieSecrets;
 import io.millrace.proxy.node.TlsSetup;
 import io.millrace.proxy.node.admin.Admin;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -36,10 +39,11 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Config config = argument.readOrNull(spec.commandLine().getErr());
-        if (config == null) {
+        ConfigReader.Valid read = argument.readWithTextOrNull(spec.commandLine().getErr());
+        if (read == null) {
             return ExitCode.MISUSED;
         }
+        Config config = read.config();
         Loading files = TlsSetup.check(config);
         CookieSecrets.load(config, files);
         Admin.check(config, files);
@@ -49,14 +53,23 @@ final class CheckCommand implements Callable<Integer> {
             return ExitCode.MISUSED;
         }
         files.warnings().forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
-        spec.commandLine().getOut().println(argument.file() + ": fine, " + summary(config));
-        return explain.isRequested() ? explain(config) : ExitCode.FINE;
+        int included = read.text().included().size();
+        spec.commandLine()
+                .getOut()
+                .println(argument.file() + ": fine, " + summary(config)
+                        + (included == 0 ? "" : ", included files " + included));
+        return explain.isRequested() ? explain(config, read.text().routeSpots()) : ExitCode.FINE;
     }
 
-    private int explain(Config config) {
+    private int explain(Config config, Map<String, List<Spot>> routeSpots) {
         try {
             for (ListenerConfig listener : explain.listeners(config.listeners())) {
-                List<String> lines = RouteExplanation.of(listener, config.pools(), explain.head(), explain.client());
+                List<String> lines = RouteExplanation.of(
+                        listener,
+                        routeSpots.getOrDefault(listener.name(), List.of()),
+                        config.pools(),
+                        explain.head(),
+                        explain.client());
                 spec.commandLine().getOut().println("\n" + String.join("\n", lines));
                 Extensions.of(Feature.class)
                         .forEach(feature -> feature.explain(config, listener)

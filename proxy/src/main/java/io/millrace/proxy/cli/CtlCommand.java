@@ -380,6 +380,9 @@ final class CtlCommand extends Ctl {
         if (!json) {
             ConfigReport config = answer.as(ConfigReport.class);
             out().println(Harmless.line("# " + config.file() + ", sha256 " + config.sha256()));
+            if (config.included() != null) {
+                config.included().forEach(name -> out().println(Harmless.line("# includes " + name)));
+            }
             out().println(Harmless.json(
                     ReportReader.MAPPER.valueToTree(config.configuration()).toPrettyString()));
         } else {

@@ -14,6 +14,7 @@ import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.policy.PolicyKey;
 import io.millrace.proxy.config.policy.Scheme;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.value.ClientAddress;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.traffic.client.Client;
@@ -45,20 +46,26 @@ final class RouteExplanation {
     private static final String NO_CLIENT = "client    unknown, so no source matches; name one with --client";
 
     private final ListenerConfig listener;
+    private final List<Spot> routeSpots;
     private final List<PoolConfig> pools;
     private final RequestHead head;
     private final List<String> lines = new ArrayList<>();
 
-    private RouteExplanation(ListenerConfig listener, List<PoolConfig> pools) {
+    private RouteExplanation(ListenerConfig listener, List<Spot> routeSpots, List<PoolConfig> pools) {
         this.pools = pools;
+        this.routeSpots = routeSpots;
         this.listener = listener;
         this.head = new RequestHead(RouteTables.headRules(listener));
     }
 
     /** @param peer null if unknown; access lists are then shown without a verdict */
     static List<String> of(
-            ListenerConfig listener, List<PoolConfig> pools, String request, @Nullable InetAddress peer) {
-        RouteExplanation explanation = new RouteExplanation(listener, pools);
+            ListenerConfig listener,
+            List<Spot> routeSpots,
+            List<PoolConfig> pools,
+            String request,
+            @Nullable InetAddress peer) {
+        RouteExplanation explanation = new RouteExplanation(listener, routeSpots, pools);
         explanation.explain(request.getBytes(UTF_8), peer);
         return explanation.lines;
     }
@@ -84,6 +91,13 @@ final class RouteExplanation {
         } else {
             explainRoute(peer == null ? null : realClient(peer), scheme(peer));
         }
+    }
+
+    private String place(RouteConfig route) {
+        int index = listener.routes().indexOf(route);
+        return routeSpots.isEmpty()
+                ? "routes[" + index + "]"
+                : routeSpots.get(index).file() + ":" + routeSpots.get(index).line();
     }
 
     private InetAddress realClient(InetAddress peer) {
@@ -135,11 +149,7 @@ final class RouteExplanation {
             return;
         }
         RouteConfig route = table.match(request);
-        line(
-                "route",
-                route == null
-                        ? "none"
-                        : route.label() + " (routes[" + listener.routes().indexOf(route) + "])");
+        line("route", route == null ? "none" : route.label() + " (" + place(route) + ")");
         // Admission comes first: the listener's, then the route's.
         explainPolicies(route, client, PolicyConfig::protects);
         if (readings != null) {

@@ -1,12 +1,12 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.include.ConfigDocument;
+import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.schema.ConfigFile;
 import io.millrace.proxy.config.schema.FileLimits;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
-import io.millrace.proxy.config.schema.YamlEncoding;
-import io.millrace.proxy.config.schema.YamlTree;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.LogSpec;
@@ -76,11 +76,12 @@ public final class ConfigReader {
     }
 
     static Result read(String fileName, byte[] bytes, Map<String, String> environment) {
-        Reading reading = new Reading(fileName, environment);
-        String text = textOrNull(bytes, reading);
-        return text == null
-                ? new Invalid(reading.problems())
-                : read(reading, text, new ConfigText(fileName, bytes, environment));
+        return read(fileName, bytes, null, environment);
+    }
+
+    /** A configuration that was read before, with the included files as they were then. */
+    public static Result readKept(String fileName, byte[] bytes, List<IncludedFile> included) {
+        return read(fileName, bytes, included, System.getenv());
     }
 
     /** The configuration in a text. */
@@ -88,29 +89,25 @@ public final class ConfigReader {
         return read(fileName, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Result read(Reading reading, String text, ConfigText kept) {
-        Node root = YamlTree.parseOrNull(text, ConfigSpec.ROOT, reading);
+    private static Result read(
+            String fileName, byte[] bytes, List<IncludedFile> keptOrNull, Map<String, String> environment) {
+        Reading reading = new Reading(fileName, environment);
+        ConfigDocument document = ConfigDocument.parse(bytes, keptOrNull, reading);
+        Node root = document.root();
         Values values = root == null ? null : ConfigSpec.read(root, reading);
         if (values != null) {
             ConfigSpec.checkRequired(values, Spot.of(root, ""), reading);
             CrossChecks.check(values, reading);
         }
-        if (!reading.clean()) {
-            YamlTree.refuseNoBreakSpace(text, reading);
+        if (root != null && !reading.clean()) {
+            document.refuseFalseSpaces(bytes, reading);
         }
         if (reading.clean()) {
+            ConfigText kept = new ConfigText(fileName, bytes, document, environment);
             return new Valid(ConfigSpec.build(values, reading), kept, reading.warnings());
         }
         return values == null
                 ? new Invalid(reading.problems())
                 : new Invalid(reading.problems(), TlsSpec.namedFiles(values), LogSpec.build(values.of(ConfigSpec.LOG)));
-    }
-
-    public static String textOrNull(byte[] bytes, Reading reading) {
-        if (bytes.length > FileLimits.bytes()) {
-            reading.refuseFile(FileLimits.tooManyBytes());
-            return null;
-        }
-        return YamlEncoding.decode(bytes, reading);
     }
 }

@@ -1,17 +1,26 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.include.ConfigDocument;
+import io.millrace.proxy.config.include.IncludePatterns;
+import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.schema.ConfigFile;
+import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Section;
-import io.millrace.proxy.config.schema.YamlTree;
+import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
+import io.millrace.proxy.config.spec.ListenerSpec;
 import io.millrace.proxy.config.value.Sha256;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -30,13 +39,17 @@ public final class ConfigText {
 
     private final String file;
     private final byte[] bytes;
+    private final List<Located<String>> patterns;
+    private final List<IncludedFile> included;
     private final Map<String, String> environment;
     /** Computed on first use. */
     private String sha256;
 
-    ConfigText(String file, byte[] bytes, Map<String, String> environment) {
+    ConfigText(String file, byte[] bytes, ConfigDocument document, Map<String, String> environment) {
         this.file = file;
         this.bytes = bytes;
+        this.patterns = document.patterns();
+        this.included = document.included();
         this.environment = environment;
     }
 
@@ -50,26 +63,66 @@ public final class ConfigText {
         return bytes.clone();
     }
 
-    /** The SHA-256 of the file's bytes as {@code sha256sum} prints it. */
+    /** The included files in their order, with their secrets. */
+    public List<IncludedFile> included() {
+        return included;
+    }
+
+    /** The SHA-256 of a lone file as {@code sha256sum} prints it. It also covers included files and their names. */
     public String sha256() {
         String known = sha256;
         if (known == null) {
-            known = Sha256.hex(bytes);
+            known = hash(bytes, included);
             sha256 = known;
         }
         return known;
     }
 
-    /** The hash of what a file holds now; null if it cannot be read as a configuration. */
-    public static String sha256OrNull(Path file) {
-        byte[] content = ConfigFile.bytesOrNull(file, new Reading(file.toString(), Map.of()));
-        return content == null ? null : Sha256.hex(content);
+    private static String hash(byte[] main, List<IncludedFile> included) {
+        StringBuilder hashes = new StringBuilder(Sha256.hex(main));
+        included.forEach(each ->
+                hashes.append(Sha256.hex(each.bytes())).append(each.name()).append('\0'));
+        return included.isEmpty()
+                ? hashes.toString()
+                : Sha256.hex(hashes.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The files that its {@code include} matches now; null if that has a problem. */
+    public List<Path> includedOnDiskOrNull() {
+        Reading reading = new Reading(file, environment);
+        List<Path> paths = new IncludePatterns(patterns, reading).paths();
+        return reading.clean() ? paths : null;
+    }
+
+    /** Whether a reload would read the same text. Nothing is parsed: an unchanged main file has the same patterns. */
+    public boolean isOnDisk(Path main) {
+        Reading reading = new Reading(main.toString(), environment);
+        return Arrays.equals(bytes, ConfigFile.bytesOrNull(main, reading))
+                && sha256().equals(hash(bytes, new IncludePatterns(patterns, reading).read(bytes.length)))
+                && reading.clean();
+    }
+
+    /** Where the routes of each listener are written, by its name. Empty unless there are included files. */
+    public Map<String, List<Spot>> routeSpots() {
+        if (included.isEmpty()) {
+            return Map.of();
+        }
+        Reading reading = new Reading(file, environment);
+        Values root =
+                ConfigSpec.read(ConfigDocument.parse(bytes, included, reading).root(), reading);
+        return root.items(ConfigSpec.LISTENERS).stream()
+                .map(Located::value)
+                .collect(Collectors.toMap(
+                        listener -> listener.of(ListenerSpec.NAME),
+                        listener -> listener.items(ListenerSpec.ROUTES).stream()
+                                .map(Located::spot)
+                                .toList()));
     }
 
     /**
      * What the file says, as maps, lists, text, numbers and truth values, with {@value #HIDDEN} for each secret.
      *
-     * <p>Merge keys and variables are resolved. Top-level {@code x-} keys are left out: nothing has checked them for
+     * <p>Includes, merge keys and variables are resolved. Top-level {@code x-} keys are left out: nothing has checked them for
      * secrets or for aliases without end.
      *
      * <p>Why not the text itself: comments may hold anything, former passwords too.
@@ -103,7 +156,7 @@ public final class ConfigText {
 
     private Map<String, Object> tree(Function<Node, Object> mask) {
         Reading reading = new Reading(file, environment);
-        Node root = YamlTree.parseOrNull(ConfigReader.textOrNull(bytes, reading), ConfigSpec.ROOT, reading);
+        Node root = ConfigDocument.parse(bytes, included, reading).root();
         ConfigSpec.read(root, reading);
         List<NodeTuple> entries = ((MappingNode) root).getValue();
         return shown(

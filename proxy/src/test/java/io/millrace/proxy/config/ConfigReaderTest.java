@@ -826,7 +826,7 @@ public final class ConfigReaderTest {
     void countsColumnsFromTheTextAfterAByteOrderMark() {
         assertThat(invalid("\uFEFFlimit: 1\n" + SMALLEST))
                 .containsExactly(
-                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, gtm and 8 more;"
+                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, gtm and 10 more;"
                                 + " did you mean \"limits\"?)");
     }
 

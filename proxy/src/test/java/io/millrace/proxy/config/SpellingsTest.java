@@ -174,6 +174,17 @@ final class SpellingsTest {
     }
 
     @Test
+    void withAnInvisibleCharacterThatBreaksTheSyntaxNameOnlyThat() {
+        assertThat(invalid("listeners:\n  - name:\u00a0web\n    bind: 80\n"))
+                .containsExactly("t.yaml:2:10: no-break space U+00A0 (expected: an ordinary space)");
+        assertThat(invalid("listeners:\n  - \"name\":\u202fweb\n    bind: 80\n"))
+                .containsExactly("t.yaml:2:12: narrow no-break space U+202F (expected: an ordinary space)");
+        assertThat(invalid("listeners:\n  - name:\u200b web\n    bind: 80\n"))
+                .containsExactly("t.yaml:2:10: zero width space U+200B (expected: no invisible character)");
+        assertThat(invalid("x-a: b\u00a0c\nlisteners: [\n")).anyMatch(problem -> problem.contains("not YAML"));
+    }
+
+    @Test
     void withANoBreakSpaceAreRefusedAtThatCharacter() {
         assertThat(invalid(file(Place.LISTENER, "bind:\u00a080")))
                 .contains("t.yaml:5:10: no-break space U+00A0 (expected: an ordinary space)");

@@ -84,6 +84,6 @@ record RouteRankWarnings(
     }
 
     private String name(int route) {
-        return "routes[" + route + "] on line " + written.get(route).spot().line();
+        return RouteWarnings.name(written.get(route).spot(), reading);
     }
 }

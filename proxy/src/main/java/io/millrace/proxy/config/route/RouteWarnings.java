@@ -13,6 +13,7 @@ import io.millrace.proxy.config.policy.PolicyConfig.Protection;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,6 +37,7 @@ public final class RouteWarnings {
     /** What it takes of the budget to build the requests that two entries share. */
     private static final int PAIR_UNITS = 50;
 
+    private final Reading reading;
     private final List<RouteConfig> routes;
     private final List<Located<Values>> written;
     private final ComparisonBudget budget;
@@ -44,7 +46,12 @@ public final class RouteWarnings {
 
     /** Compares only the routes with a scheme, or only those without, since the former are tried first. */
     private RouteWarnings(
-            List<RouteConfig> routes, boolean withScheme, List<Located<Values>> written, ComparisonBudget budget) {
+            List<RouteConfig> routes,
+            boolean withScheme,
+            List<Located<Values>> written,
+            ComparisonBudget budget,
+            Reading reading) {
+        this.reading = reading;
         this.routes = routes;
         this.written = written;
         this.budget = budget;
@@ -75,8 +82,8 @@ public final class RouteWarnings {
             }
             ranks.warnOfSchemes();
             if (built.stream().map(RouteConfig::match).noneMatch(RouteWarnings::isComparedDecoded)) {
-                new RouteWarnings(built, true, routes, budget).warn(reading);
-                new RouteWarnings(built, false, routes, budget).warn(reading);
+                new RouteWarnings(built, true, routes, budget, reading).warn();
+                new RouteWarnings(built, false, routes, budget, reading).warn();
             }
         }
     }
@@ -86,7 +93,7 @@ public final class RouteWarnings {
         return match.pathForm() == PathForm.DECODED && match.pathText().matches(".*(?:[% ]|\\\\[?sSx]).*");
     }
 
-    private void warn(Reading reading) {
+    private void warn() {
         Map<Integer, String> bypasses = new HashMap<>();
         Map<String, List<RouteEntry>> guarded = new HashMap<>();
         byRoute.stream()
@@ -242,8 +249,12 @@ public final class RouteWarnings {
     }
 
     private String name(RouteEntry entry) {
-        return "routes[" + entry.route() + "] on line "
-                + written.get(entry.route()).spot().line();
+        return name(written.get(entry.route()).spot(), reading);
+    }
+
+    /** Such as "routes[2] on line 9", counted within the route's own file. */
+    static String name(Spot route, Reading reading) {
+        return route.path().substring(route.path().indexOf('.') + 1) + " on " + reading.lineOf(route);
     }
 
     private static String whyItWins(RouteEntry winner, RouteEntry loser) {

@@ -31,28 +31,32 @@ final class CompactComposer extends Composer {
     /** The word last seen with each hash. */
     private final @Nullable String[] words = new String[4096];
 
+    private final String file;
+
     CompactComposer(LoadSettings settings, Parser parser) {
         super(settings, parser);
+        file = settings.getLabel();
     }
 
     @Override
     protected Node composeScalarNode(Optional<Anchor> anchor, List<CommentLine> comments) {
         Node node = super.composeScalarNode(anchor, comments);
         return anchor.isEmpty() && node instanceof ScalarNode scalar
-                ? new Scalar(scalar.getTag(), shared(scalar.getValue()), scalar.getScalarStyle(), positionOf(scalar))
+                ? new Scalar(
+                        scalar.getTag(), shared(scalar.getValue()), scalar.getScalarStyle(), file, positionOf(scalar))
                 : node;
     }
 
     @Override
     protected SequenceNode composeSequenceNode(Optional<Anchor> anchor) {
         SequenceNode node = super.composeSequenceNode(anchor);
-        return anchor.isEmpty() ? new Sequence(node) : node;
+        return anchor.isEmpty() ? new Sequence(node, file) : node;
     }
 
     @Override
     protected Node composeMappingNode(Optional<Anchor> anchor) {
         Node node = super.composeMappingNode(anchor);
-        return anchor.isEmpty() && node instanceof MappingNode mapping ? new Mapping(mapping) : node;
+        return anchor.isEmpty() && node instanceof MappingNode mapping ? new Mapping(mapping, file) : node;
     }
 
     private String shared(String word) {
@@ -70,28 +74,31 @@ final class CompactComposer extends Composer {
         return ((long) mark.getLine() << 32) | mark.getColumn();
     }
 
-    private static Optional<Mark> markAt(long position) {
-        return Optional.of(new Mark("", 0, (int) (position >>> 32), (int) position, NO_TEXT, 0));
+    private static Optional<Mark> markAt(String file, long position) {
+        return Optional.of(new Mark(file, 0, (int) (position >>> 32), (int) position, NO_TEXT, 0));
     }
 
     private static final class Scalar extends ScalarNode {
+        private final String file;
         private final long position;
 
-        Scalar(Tag tag, String value, ScalarStyle style, long position) {
+        Scalar(Tag tag, String value, ScalarStyle style, String file, long position) {
             super(tag, value, style);
+            this.file = file;
             this.position = position;
         }
 
         @Override
         public Optional<Mark> getStartMark() {
-            return markAt(position);
+            return markAt(file, position);
         }
     }
 
     private static final class Sequence extends SequenceNode {
+        private final String file;
         private final long position;
 
-        Sequence(SequenceNode node) {
+        Sequence(SequenceNode node, String file) {
             super(
                     node.getTag(),
                     node.isResolved(),
@@ -99,49 +106,54 @@ final class CompactComposer extends Composer {
                     node.getFlowStyle(),
                     Optional.empty(),
                     Optional.empty());
+            this.file = file;
             position = positionOf(node);
         }
 
         @Override
         public Optional<Mark> getStartMark() {
-            return markAt(position);
+            return markAt(file, position);
         }
     }
 
     private static final class Mapping extends MappingNode {
+        private final String file;
         private final long position;
 
-        Mapping(MappingNode node) {
+        Mapping(MappingNode node, String file) {
             super(
                     node.getTag(),
                     node.isResolved(),
-                    Entries.of(node.getValue()),
+                    Entries.of(node.getValue(), file),
                     node.getFlowStyle(),
                     Optional.empty(),
                     Optional.empty());
+            this.file = file;
             position = positionOf(node);
         }
 
         @Override
         public Optional<Mark> getStartMark() {
-            return markAt(position);
+            return markAt(file, position);
         }
     }
 
     /** The entries of a mapping whose keys are all plain words. Their key nodes are made anew for each access. */
     private static final class Entries extends AbstractList<NodeTuple> {
+        private final String file;
         private final String[] keys;
         private final long[] keyPositions;
         private final Node[] values;
 
-        private Entries(int size) {
+        private Entries(int size, String file) {
+            this.file = file;
             keys = new String[size];
             keyPositions = new long[size];
             values = new Node[size];
         }
 
-        static List<NodeTuple> of(List<NodeTuple> tuples) {
-            Entries entries = new Entries(tuples.size());
+        static List<NodeTuple> of(List<NodeTuple> tuples, String file) {
+            Entries entries = new Entries(tuples.size(), file);
             for (int i = 0; i < tuples.size(); i++) {
                 if (!(tuples.get(i).getKeyNode() instanceof Scalar key
                         && key.isPlain()
@@ -158,7 +170,7 @@ final class CompactComposer extends Composer {
         @Override
         public NodeTuple get(int index) {
             return new NodeTuple(
-                    new Scalar(Tag.STR, keys[index], ScalarStyle.PLAIN, keyPositions[index]), values[index]);
+                    new Scalar(Tag.STR, keys[index], ScalarStyle.PLAIN, file, keyPositions[index]), values[index]);
         }
 
         @Override

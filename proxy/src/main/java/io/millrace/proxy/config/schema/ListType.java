@@ -55,7 +55,7 @@ public record ListType<T>(String itemName, ValueType<T> item, int min, int max, 
     private List<Located<T>> items(List<Node> nodes, String path, Reading reading) {
         List<Located<T>> items = new ArrayList<>();
         for (int i = 0; i < Math.min(nodes.size(), max); i++) {
-            String inside = path + "[" + i + "]";
+            String inside = reading.pathOf(nodes.get(i), path + "[" + i + "]");
             if (!reading.tryVisit(nodes.get(i), inside)) {
                 break;
             }

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * <p>A mapping's own keys win over merged ones, and an earlier source wins over a later one. Merged entries are the
  * original nodes, so errors point to the line where a value is written.
  *
- * <p>Limits: at most {@value Reading#MAX_VALUES} merged sources and entries in one file, or as many as it has nodes.
+ * <p>Limits: at most {@value Reading#MAX_VALUES} merged sources and entries in all files, or as many as they have nodes.
  * Each node is visited once, in file order. An anchor precedes its aliases, so the recursion is no deeper than the nesting of the text.
  */
 @NullMarked
@@ -41,9 +41,11 @@ final class MergeKeys {
     }
 
     /** Resolves all merge keys below {@code root} in place. Returns false if the limit was exceeded. */
-    static boolean resolve(Node root, int nodes, Reading reading) {
-        MergeKeys keys = new MergeKeys(Math.max(Reading.MAX_VALUES, nodes), reading);
+    static boolean resolve(Node root, ParseBudget budget, Reading reading) {
+        MergeKeys keys = new MergeKeys(Math.max(Reading.MAX_VALUES, budget.nodes), reading);
+        keys.merged = budget.merged;
         keys.visit(root);
+        budget.merged = keys.merged;
         return keys.merged <= keys.maxMerged;
     }
 

@@ -18,7 +18,7 @@ public final class NodeKind {
         return node instanceof MappingNode && node.getTag().equals(Tag.MAP);
     }
 
-    static boolean sequence(Node node) {
+    public static boolean sequence(Node node) {
         return node instanceof SequenceNode && node.getTag().equals(Tag.SEQ);
     }
 

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
- * One pass over one file: the problems found so far and the values it may still look at.
+ * One pass over a file and its includes: the problems found so far and the values it may still look at.
  *
  * <p>Limits: the first 100 problems are kept, the others counted; aliases let a small file name more values than it
  * holds, so every value that is looked at counts, and nothing is read after {@value #MAX_VALUES}. The address pools and
@@ -26,10 +27,15 @@ public final class Reading {
     static final int MAX_PROBLEMS = 100;
     public static final int MAX_VALUES = 150_000;
 
-    private static final Comparator<ConfigProblem> FILE_ORDER =
-            Comparator.comparingInt(ConfigProblem::line).thenComparingInt(ConfigProblem::column);
-
     private final String file;
+    /** The position of each included file, from 1. */
+    private final Map<String, Integer> included = new HashMap<>();
+
+    private final Comparator<ConfigProblem> fileOrder = Comparator.<ConfigProblem>comparingInt(
+                    problem -> included.getOrDefault(problem.file(), 0))
+            .thenComparingInt(ConfigProblem::line)
+            .thenComparingInt(ConfigProblem::column);
+    private final Map<Node, String> writtenPaths = new IdentityHashMap<>();
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final Set<Node> hidden = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Node, Object> shown = new IdentityHashMap<>();
@@ -38,13 +44,46 @@ public final class Reading {
     private final Map<Path, byte[]> pages = new HashMap<>();
     private final Map<Class<?>, Object> states = new HashMap<>();
     private final Variables variables;
+    private String currentFile;
     private int leftOut;
     private int values;
     private int maxValues = MAX_VALUES;
 
     public Reading(String file, Map<String, String> environment) {
         this.file = file;
+        this.currentFile = file;
         this.variables = new Variables(environment);
+    }
+
+    /** Runs a step that reads or parses an included file, so that its nodes and problems name that file. */
+    public <T> T inFile(String name, Supplier<T> step) {
+        included.putIfAbsent(name, included.size() + 1);
+        currentFile = name;
+        try {
+            return step.get();
+        } finally {
+            currentFile = file;
+        }
+    }
+
+    /** The main file, except within {@link #inFile}. */
+    public String currentFile() {
+        return currentFile;
+    }
+
+    /** How a message refers to another place: "line 3", or with several files "line 3 of a.yaml". */
+    public String lineOf(Spot spot) {
+        return "line " + spot.line() + (included.isEmpty() ? "" : " of " + spot.file());
+    }
+
+    /** Notes the path that a node has in its own file, before it is merged into another. */
+    public void writtenAt(Node node, String path) {
+        writtenPaths.put(node, path);
+    }
+
+    /** The path of a node in its own file, which is {@code path} unless it was merged. */
+    public String pathOf(Node node, String path) {
+        return writtenPaths.isEmpty() ? path : writtenPaths.getOrDefault(node, path);
     }
 
     /** The text of a scalar with its variables expanded; null after reporting a variable that has no value. */
@@ -70,7 +109,7 @@ public final class Reading {
 
     /** In the order of the file, each once. */
     public List<ConfigProblem> warnings() {
-        return warnings.stream().distinct().sorted(FILE_ORDER).toList();
+        return warnings.stream().distinct().sorted(fileOrder).toList();
     }
 
     /** A file by its name, which is taken from the folder of this one. */
@@ -91,22 +130,22 @@ public final class Reading {
 
     /** A spot in this file, for problems that are found after the reading. */
     public Origin origin(Spot spot) {
-        return new Origin(file, spot.line(), spot.column(), spot.path());
+        return new Origin(spot.file(), spot.line(), spot.column(), spot.path());
     }
 
     /** A problem with the file as a whole. */
     public void refuseFile(String message) {
-        add(new ConfigProblem(file, 0, 0, "", message));
+        add(new ConfigProblem(currentFile, 0, 0, "", message));
     }
 
     /** A problem at a mark, without a path. */
     public void refuse(Mark mark, String message) {
-        add(new ConfigProblem(file, mark.getLine() + 1, mark.getColumn() + 1, "", message));
+        add(new ConfigProblem(currentFile, mark.getLine() + 1, mark.getColumn() + 1, "", message));
     }
 
     /** A problem with the value at a spot. */
     public void refuse(Spot spot, String message) {
-        add(new ConfigProblem(file, spot.line(), spot.column(), spot.path(), message));
+        add(new ConfigProblem(spot.file(), spot.line(), spot.column(), spot.path(), message));
     }
 
     /** A problem with the text at a spot; its message is only made when it will be kept. */
@@ -173,10 +212,10 @@ public final class Reading {
         return problems.isEmpty();
     }
 
-    /** In the order of the file, with one last entry that counts those left out. */
+    /** In the order of the files, each once, with one last entry that counts those left out. */
     public List<ConfigProblem> problems() {
-        List<ConfigProblem> sorted = new ArrayList<>(problems);
-        sorted.sort(FILE_ORDER);
+        List<ConfigProblem> sorted = new ArrayList<>(new LinkedHashSet<>(problems));
+        sorted.sort(fileOrder);
         if (leftOut > 0) {
             sorted.add(new ConfigProblem(file, 0, 0, "", "and " + leftOut + " more problems"));
         }

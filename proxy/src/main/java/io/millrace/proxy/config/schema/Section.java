@@ -116,7 +116,7 @@ public final class Section implements ValueType<Values> {
     }
 
     private <T> Located<T> located(Key<T> key, Node node, String path, Reading reading) {
-        String inside = path.isEmpty() ? key.name() : path + "." + key.name();
+        String inside = reading.pathOf(node, path.isEmpty() ? key.name() : path + "." + key.name());
         T value = reading.tryVisit(node, inside) ? valueOrNull(key, node, inside, reading) : null;
         if (value != null) {
             LiteralOff.warn(key, node, inside, reading);

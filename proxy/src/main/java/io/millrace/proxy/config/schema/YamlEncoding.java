@@ -17,6 +17,10 @@ public final class YamlEncoding {
 
     /** The text of the file, or null after reporting why it has none. */
     public static @Nullable String decode(byte[] bytes, Reading reading) {
+        if (bytes.length > FileLimits.bytes()) {
+            reading.refuseFile(FileLimits.tooManyBytes());
+            return null;
+        }
         Charset charset = detect(bytes);
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         try {

@@ -2,6 +2,7 @@ package io.millrace.proxy.config.schema;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -29,33 +30,48 @@ public final class YamlTree {
     /** The library copies what it holds of a long word each time it reads on, so it had better read much at a time. */
     private static final int READ_CHARACTERS = 64 * 1024;
 
-    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?md)^[^#\"'\\n\\xA0]*+\\xA0");
+    /** Characters that look like a space or like nothing, but are text to YAML. */
+    private static final String FALSE_SPACES =
+            "\\xA0\\xAD\\x{2000}-\\x{200F}\\x{202F}\\x{205F}\\x{2060}\\x{3000}\\x{FEFF}";
 
-    private static final LoadSettings SETTINGS = LoadSettings.builder()
-            .setSchema(new QuickJsonSchema())
-            .setAllowNonScalarKeys(true)
-            .setCodePointLimit(Integer.MAX_VALUE)
-            .setMaxAliasesForCollections(FileLimits.MAX_NODES)
-            .setBufferSize(READ_CHARACTERS)
-            .build();
+    private static final Pattern UNQUOTED_FALSE_SPACE = Pattern.compile(
+            "(?md)^(?:[^#\"'\\n" + FALSE_SPACES + "]++|\"[^\"\\n]*+\"|'[^'\\n]*+')*+[" + FALSE_SPACES + "]");
+
+    private static final QuickJsonSchema SCHEMA = new QuickJsonSchema();
 
     private YamlTree() {}
 
+    private static LoadSettings settings(String file, String text) {
+        return LoadSettings.builder()
+                .setLabel(file)
+                .setSchema(SCHEMA)
+                .setAllowNonScalarKeys(true)
+                .setCodePointLimit(Integer.MAX_VALUE)
+                .setMaxAliasesForCollections(FileLimits.MAX_NODES)
+                .setBufferSize(Math.min(READ_CHARACTERS, text.length() + 2))
+                .build();
+    }
+
     /**
      * The root node; null when there is none, in which case the reading knows why. The message for an empty file names
-     * the keys of {@code expected}.
+     * the keys of {@code expected}; if that is null, an empty file is no problem.
      */
     public static Node parseOrNull(String text, Section expected, Reading reading) {
         try {
-            BoundedParser parser = parser(text);
-            Node root = onlyDocumentOrNull(new CompactComposer(SETTINGS, parser), expected, reading);
+            ParseBudget budget = reading.state(ParseBudget.class, ParseBudget::new);
+            LoadSettings settings = settings(reading.currentFile(), text);
+            Parser parser = parser(text, settings, budget);
+            Node root = onlyDocumentOrNull(new CompactComposer(settings, parser), expected, reading);
             boolean mayMerge = root != null && text.contains("<<");
-            return mayMerge && !MergeKeys.resolve(root, parser.nodes, reading) ? null : root;
+            return mayMerge && !MergeKeys.resolve(root, budget, reading) ? null : root;
         } catch (TooMuch tooMuch) {
             reading.refuse(tooMuch.mark, tooMuch.getMessage());
         } catch (MarkedYamlEngineException malformed) {
             Mark mark = malformed.getProblemMark().or(malformed::getContextMark).orElseGet(() -> markOf(text, 0));
-            reading.refuse(mark, malformed(malformed, mark, text));
+            // If false spaces alone break the syntax, the parser's message would only point at an innocent line.
+            if (!refuseFalseSpace(text, reading) || !isYamlWithoutFalseSpaces(text)) {
+                reading.refuse(mark, malformed(malformed, mark, text));
+            }
         } catch (ReaderException character) {
             reading.refuse(markOf(text, character.getPosition()), notText(character.getCodePoint()));
         } catch (YamlEngineException malformed) {
@@ -67,7 +83,7 @@ public final class YamlTree {
     /** Whether the text is YAML and has {@code character} in no key or value. */
     static boolean hasOnlyInComments(String text, char character) {
         try {
-            for (Parser parser = parser(text); parser.hasNext(); ) {
+            for (Parser parser = parser(text, settings("", text), new ParseBudget()); parser.hasNext(); ) {
                 if (parser.next() instanceof ScalarEvent scalar
                         && scalar.getValue().indexOf(character) >= 0) {
                     return false;
@@ -79,13 +95,15 @@ public final class YamlTree {
         }
     }
 
-    private static BoundedParser parser(String text) {
+    private static BoundedParser parser(String text, LoadSettings settings, ParseBudget budget) {
         // Only a large section can use more values, so a file without one stops early.
         boolean large = Extensions.of(FeatureSpec.class).stream()
                 .map(FeatureSpec::largeKey)
                 .anyMatch(key -> key != null && text.contains(key.name()));
-        int maxNodes = large ? FileLimits.nodes() : Reading.MAX_VALUES;
-        return new BoundedParser(new ParserImpl(SETTINGS, new BoundedText(text).stream), maxNodes);
+        if (large) {
+            budget.maxNodes = FileLimits.nodes();
+        }
+        return new BoundedParser(new ParserImpl(settings, new BoundedText(text, settings).stream), budget);
     }
 
     /** Empty documents, such as the one after a final {@code ---}, do not count. */
@@ -102,7 +120,7 @@ public final class YamlTree {
             }
             root = document;
         }
-        if (root == null) {
+        if (root == null && expected != null) {
             reading.refuseFile("is empty (expected: " + expected.expected() + ")");
         }
         return root;
@@ -127,14 +145,28 @@ public final class YamlTree {
         return text.lines().skip(mark.getLine()).findFirst().orElse("");
     }
 
-    /** Points out the first no-break space outside comments. Text copied from web pages has them, and they look right. */
-    public static void refuseNoBreakSpace(String text, Reading reading) {
-        Matcher found = NO_BREAK_SPACE.matcher(text);
-        if (found.find()) {
-            reading.refuse(
-                    markOf(text, text.codePointCount(0, found.end() - 1)),
-                    "no-break space U+00A0 (expected: an ordinary space)");
+    /**
+     * Points out the first no-break space or the like outside comments and quotes, and returns whether there is one. Text
+     * copied from web pages has them, and they look right.
+     */
+    public static boolean refuseFalseSpace(String text, Reading reading) {
+        Matcher found = UNQUOTED_FALSE_SPACE.matcher(text);
+        if (!found.find()) {
+            return false;
         }
+        int character = text.charAt(found.end() - 1);
+        reading.refuse(
+                markOf(text, text.codePointCount(0, found.end() - 1)),
+                "%s U+%04X (expected: %s)"
+                        .formatted(
+                                Character.getName(character).toLowerCase(Locale.ROOT),
+                                character,
+                                Character.isSpaceChar(character) ? "an ordinary space" : "no invisible character"));
+        return true;
+    }
+
+    private static boolean isYamlWithoutFalseSpaces(String text) {
+        return hasOnlyInComments(text.replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", ""), '\u00a0');
     }
 
     private static String context(MarkedYamlEngineException malformed) {
@@ -157,11 +189,12 @@ public final class YamlTree {
 
     /** The scanner keeps all that it looks ahead at, and copies it for each further read, so that has a limit. */
     private static final class BoundedText extends StringReader {
-        private final StreamReader stream = new StreamReader(SETTINGS, this);
+        private final StreamReader stream;
         private int codePoints;
 
-        BoundedText(String text) {
+        BoundedText(String text, LoadSettings settings) {
             super(text);
+            stream = new StreamReader(settings, this);
         }
 
         @Override
@@ -180,12 +213,11 @@ public final class YamlTree {
     /** A parser that stops at the limits of nesting and size. */
     private static final class BoundedParser implements Parser {
         private final Parser parser;
-        private final int maxNodes;
+        private final ParseBudget budget;
         private int depth;
-        private int nodes;
 
-        BoundedParser(Parser parser, int maxNodes) {
-            this.maxNodes = maxNodes;
+        BoundedParser(Parser parser, ParseBudget budget) {
+            this.budget = budget;
             this.parser = parser;
         }
 
@@ -225,9 +257,9 @@ public final class YamlTree {
         }
 
         private void counted(Event event) {
-            nodes++;
-            if (nodes > maxNodes) {
-                throw new TooMuch(FileLimits.tooManyNodes(maxNodes), event);
+            budget.nodes++;
+            if (budget.nodes > budget.maxNodes) {
+                throw new TooMuch(FileLimits.tooManyNodes(budget.maxNodes), event);
             }
         }
     }

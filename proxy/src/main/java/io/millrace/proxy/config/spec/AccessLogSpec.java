@@ -71,8 +71,8 @@ public final class AccessLogSpec {
             if (before != null && !sameHandling(log.value(), before.value())) {
                 reading.refuse(
                         log.spot(),
-                        "queue, max-size or keep differ from those of the same log on line "
-                                + before.spot().line() + " (expected: the same)");
+                        "queue, max-size or keep differ from those of the same log on " + reading.lineOf(before.spot())
+                                + " (expected: the same)");
             }
         }
     }

@@ -13,6 +13,7 @@ import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
@@ -83,14 +84,18 @@ public final class ConfigSpec {
             Section.join(
                     List.of(NODE, LOG, ADMIN, LIMITS, DNS, LISTENERS, POOLS, ALARMS, CLUSTER, RELOAD),
                     FeatureSpec.Place.TOP_LEVEL,
-                    List.of(NamedNetworks.KEY, BandwidthGroupSpec.GROUPS)),
+                    List.of(NamedNetworks.KEY, BandwidthGroupSpec.GROUPS, IncludeSpec.KEY)),
             Map.of(
                     "$schema",
                     "https://json-schema.org/draft/2020-12/schema",
                     "title",
                     "Millrace configuration",
+                    "if",
+                    required(IncludeSpec.KEY),
+                    "else",
+                    Map.of("properties", Map.of(LISTENERS.name(), Map.of("items", ListenerSpec.completeSchema()))),
                     "anyOf",
-                    Stream.concat(Stream.of(LISTENERS), STANDALONE.stream())
+                    Stream.concat(Stream.of(LISTENERS, IncludeSpec.KEY), STANDALONE.stream())
                             .map(ConfigSpec::required)
                             .toList()));
 
@@ -103,12 +108,19 @@ public final class ConfigSpec {
     /** Reads a document; null if it is not a mapping. */
     public static Values read(Node root, Reading reading) {
         NamedNetworks.of(reading).declare(root, reading);
-        return ROOT.read(root, "", reading);
+        Values values = ROOT.read(root, "", reading);
+        return values == null ? null : IncludeSpec.allowingNoRoutes(values, reading);
     }
 
     /** A node that only runs the traffic manager needs neither listeners nor pools. */
     public static void checkRequired(Values root, Spot spot, Reading reading) {
-        if (root.says(LISTENERS) || STANDALONE.stream().noneMatch(root::says)) {
+        if (root.says(IncludeSpec.KEY) && root.says(LISTENERS) && !root.says(POOLS)) {
+            CrossChecks.present(root.items(LISTENERS)).stream()
+                    .flatMap(listener -> poolsOf(listener.value()))
+                    .filter(pool -> pool.value() != null)
+                    .forEach(pool -> reading.refuse(
+                            pool.spot(), new Refused("unknown pool", "one in pools, which no file has"), pool.value()));
+        } else if (root.says(LISTENERS) || STANDALONE.stream().noneMatch(root::says)) {
             Stream.of(LISTENERS, POOLS)
                     .filter(key -> !root.says(key) && (key == LISTENERS || needsPools(root)))
                     .forEach(key -> reading.refuse(spot, Section.missing(key)));

@@ -106,7 +106,7 @@ public final class CrossChecks {
             if (before != null) {
                 reading.refuse(
                         item.spot(),
-                        new Refused("duplicate " + what, "once; first on line " + before.line()),
+                        new Refused("duplicate " + what, "once; first on " + reading.lineOf(before)),
                         identity);
             }
         }

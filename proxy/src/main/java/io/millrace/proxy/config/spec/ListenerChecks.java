@@ -109,7 +109,7 @@ final class ListenerChecks {
             samePort.put(address, bind.spot());
         } else {
             String expected = (UnixAddress.isUnix(address) ? "a path" : "an address and port")
-                    + " of its own; taken on line " + before.line();
+                    + " of its own; taken on " + reading.lineOf(before);
             reading.refuse(bind.spot(), new Refused("duplicate bind", expected), written(address));
         }
         return before == null;

@@ -136,14 +136,24 @@ public final class ListenerSpec {
 
     private ListenerSpec() {}
 
-    private static List<Object> rules() {
-        Map<String, Object> bytes = ConfigSchema.forbidden(HTTP_ONLY);
-        bytes.put(LIMITS.name(), Map.of("properties", ConfigSchema.forbidden(HttpSpec.HTTP_LIMITS)));
+    /** What a listener must have itself, unless included files can add it. */
+    static Map<String, Object> completeSchema() {
         Map<String, Object> oneTarget = Map.of(
                 "oneOf",
                 Stream.concat(PolicySpec.actionKeys().stream(), Stream.of(ROUTES))
                         .map(key -> Map.of("required", List.of(key.name())))
                         .toList());
+        return Map.of(
+                "allOf",
+                List.of(
+                        rule("http|https|tls|tls-passthrough", oneTarget),
+                        rule("https|tls", Map.of("required", List.of(TLS.name()))),
+                        Map.of("properties", Map.of(TLS.name(), TlsSpec.HAS_CERTIFICATES))));
+    }
+
+    private static List<Object> rules() {
+        Map<String, Object> bytes = ConfigSchema.forbidden(HTTP_ONLY);
+        bytes.put(LIMITS.name(), Map.of("properties", ConfigSchema.forbidden(HttpSpec.HTTP_LIMITS)));
         Map<String, Object> poolAlone = Map.of(
                 "required",
                 List.of(POOL.name()),
@@ -151,9 +161,7 @@ public final class ListenerSpec {
                 ConfigSchema.forbidden(List.of(ROUTES, RouteSpec.ORDER)));
         return List.of(
                 rule("tcp|udp", poolAlone),
-                rule("http|https|tls|tls-passthrough", oneTarget),
                 rule("tcp|tls|tls-passthrough", Map.of("properties", bytes)),
-                rule("https|tls", Map.of("required", List.of(TLS.name()))),
                 rule("http|tcp|tls-passthrough|udp", Map.of("properties", ConfigSchema.forbidden(List.of(TLS)))),
                 rule("udp", Map.of("properties", forbiddenForUdp())),
                 rule("http|https|tcp|tls|tls-passthrough", Map.of("properties", ConfigSchema.forbidden(List.of(UDP)))));

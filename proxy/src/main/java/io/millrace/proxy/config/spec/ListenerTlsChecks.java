@@ -6,6 +6,7 @@ import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -40,9 +41,12 @@ final class ListenerTlsChecks {
         if (protocol.endsTls() && !said) {
             reading.refuse(listener.spot(), Section.missing(ListenerSpec.TLS));
         } else if (!protocol.endsTls() && said) {
+            Spot spot = listener.value().located(ListenerSpec.TLS).spot();
+            String where = spot.file().equals(listener.spot().file()) ? "" : " on " + reading.lineOf(listener.spot());
             reading.refuse(
-                    listener.value().located(ListenerSpec.TLS).spot(),
-                    "tls is for https and tls listeners (expected: protocol https or tls, or the key left out)");
+                    spot,
+                    "tls is for https and tls listeners (expected: protocol https or tls" + where
+                            + ", or the key left out)");
         }
         if (tls == null) {
             return;

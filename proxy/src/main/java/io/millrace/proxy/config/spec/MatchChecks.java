@@ -86,7 +86,7 @@ final class MatchChecks {
         for (String place : places(match)) {
             Spot before = first.putIfAbsent(identity(place, match), spot);
             if (before != null) {
-                reading.refuse(spot, new Refused("duplicate match", "once; first on line " + before.line()), place);
+                reading.refuse(spot, new Refused("duplicate match", "once; first on " + reading.lineOf(before)), place);
                 return;
             }
         }

@@ -141,26 +141,26 @@ public final class TlsSpec {
 
     private static final List<ManagedNames.Source> SOURCES = Extensions.of(ManagedNames.Source.class);
 
-    static final Section SECTION = new Section(
-            Section.join(
-                    List.of(CERTIFICATES),
-                    FeatureSpec.Place.TLS,
-                    List.of(
-                            UNKNOWN_NAMES,
-                            PROFILE,
-                            CIPHERS,
-                            CURVES,
-                            ALPN,
-                            HANDSHAKE_TIMEOUT,
-                            MAX_HANDSHAKES,
-                            TICKETS,
-                            CLIENT_AUTH,
-                            HSTS)),
-            Map.of(
-                    "anyOf",
-                    Stream.concat(Stream.of(CERTIFICATES), SOURCES.stream().map(ManagedNames.Source::certificateKey))
-                            .map(key -> Map.of("required", List.of(key.name())))
-                            .toList()));
+    static final Section SECTION = new Section(Section.join(
+            List.of(CERTIFICATES),
+            FeatureSpec.Place.TLS,
+            List.of(
+                    UNKNOWN_NAMES,
+                    PROFILE,
+                    CIPHERS,
+                    CURVES,
+                    ALPN,
+                    HANDSHAKE_TIMEOUT,
+                    MAX_HANDSHAKES,
+                    TICKETS,
+                    CLIENT_AUTH,
+                    HSTS)));
+
+    static final Map<String, Object> HAS_CERTIFICATES = Map.of(
+            "anyOf",
+            Stream.concat(Stream.of(CERTIFICATES), SOURCES.stream().map(ManagedNames.Source::certificateKey))
+                    .map(key -> Map.of("required", List.of(key.name())))
+                    .toList());
 
     private TlsSpec() {}
 

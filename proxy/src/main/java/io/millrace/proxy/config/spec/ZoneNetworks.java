@@ -126,13 +126,13 @@ final class ZoneNetworks {
             } else if (!subnet.zone().equals(outer.zone())) {
                 reading.warn(
                         subnet.spot(),
-                        "%s of zone %s overlaps %s of zone %s on line %d (expected: separate networks)"
+                        "%s of zone %s overlaps %s of zone %s on %s (expected: separate networks)"
                                 .formatted(
                                         describe(subnet),
                                         subnet.zone(),
                                         describe(outer),
                                         outer.zone(),
-                                        outer.spot().line()));
+                                        reading.lineOf(outer.spot())));
             }
         }
     }

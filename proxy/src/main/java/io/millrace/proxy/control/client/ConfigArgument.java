@@ -17,11 +17,17 @@ public final class ConfigArgument {
 
     /** The configuration in the file; null when it has problems, which are then on {@code err}, as are its warnings. */
     public Config readOrNull(PrintWriter err) {
+        ConfigReader.Valid read = readWithTextOrNull(err);
+        return read == null ? null : read.config();
+    }
+
+    /** As {@link #readOrNull}, with the text. */
+    public ConfigReader.Valid readWithTextOrNull(PrintWriter err) {
         ConfigReader.Valid read = ConfigFile.readOrNull(file, err);
         if (read == null) {
             return null;
         }
         read.warnings().forEach(warning -> err.println("millrace: warning: " + warning));
-        return read.config();
+        return read;
     }
 }

@@ -18,4 +18,7 @@ public record ConfigReport(
         List<OverrideReport> overrides,
 
         @JsonPropertyDescription("Missing before the first reload")
-        ReloadReport lastReload) {}
+        ReloadReport lastReload,
+
+        @JsonPropertyDescription("The included files in their order, which sha256 and configuration cover too")
+        List<String> included) {}

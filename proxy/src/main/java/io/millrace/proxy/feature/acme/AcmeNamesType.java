@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -68,7 +69,36 @@ final class AcmeNamesType implements ValueType<List<Located<String>>> {
         if (text == null || Keywords.is(text, "off")) {
             return null;
         }
-        return Keywords.is(text, "on") ? List.of() : NAMES.read(node, path, reading);
+        return Keywords.is(text, "on") ? List.of() : readList(node, path, reading);
+    }
+
+    /** The settings of several files arrive as one list, so an item may be {@code on} or {@code off}. */
+    private static @Nullable List<Located<String>> readList(Node node, String path, Reading reading) {
+        List<Located<String>> items = NAMES.read(node, path, reading);
+        if (items == null) {
+            return null;
+        }
+        Located<String> off =
+                items.stream().filter(item -> is(item, "off")).findFirst().orElse(null);
+        if (off == null) {
+            return items;
+        }
+        items.stream()
+                .filter(item -> !is(item, "off"))
+                .forEach(item -> reading.refuse(
+                        item.spot(),
+                        "acme is off on " + reading.lineOf(off.spot())
+                                + " (expected: that left out, since it applies to the whole listener)"));
+        return null;
+    }
+
+    private static boolean is(Located<String> item, String keyword) {
+        return item.value() != null && Keywords.is(item.value(), keyword);
+    }
+
+    /** Whether a setting takes the hosts of the routes. */
+    static boolean isOn(List<Located<String>> setting) {
+        return setting.isEmpty() || setting.stream().anyMatch(item -> is(item, "on"));
     }
 
     @Override
@@ -90,29 +120,31 @@ final class AcmeNamesType implements ValueType<List<Located<String>>> {
     /** The names of a listener. Of its routes' hosts, addresses and names without a dot are left out. */
     static List<Located<String>> names(Values listener) {
         Located<List<Located<String>>> setting = setting(listener);
-        if (setting == null || !setting.value().isEmpty()) {
+        if (setting == null || !isOn(setting.value())) {
             return setting == null ? List.of() : CrossChecks.present(setting.value());
         }
-        return CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
+        Stream<Located<String>> hosts = CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
                 .map(route -> route.value().of(RouteSpec.MATCH))
                 .filter(Objects::nonNull)
                 .flatMap(match -> CrossChecks.present(match.items(MatchSpec.HOST)).stream())
                 .filter(host -> host.value().contains(".")
                         && host.value().matches(FORM)
-                        && IpLiteral.parseOrNull(host.value()) == null)
+                        && IpLiteral.parseOrNull(host.value()) == null);
+        return Stream.concat(
+                        hosts, CrossChecks.present(setting.value()).stream().filter(item -> !is(item, "on")))
                 .toList();
     }
 
     /** Whether the names are the hosts of routes, and certificate files may cover some of them. */
     static boolean mayBeInFiles(Values listener) {
         Values tls = listener.of(ListenerSpec.TLS);
-        return tls != null && tls.items(KEY).isEmpty() && tls.says(TlsSpec.CERTIFICATES);
+        return tls != null && isOn(tls.items(KEY)) && tls.says(TlsSpec.CERTIFICATES);
     }
 
     static AcmeNames build(Values listener) {
         Located<List<Located<String>>> setting = setting(listener);
         Set<String> names = new LinkedHashSet<>();
         names(listener).forEach(name -> names.add(name.value()));
-        return new AcmeNames(names, setting != null && setting.value().isEmpty());
+        return new AcmeNames(names, setting != null && isOn(setting.value()));
     }
 }

@@ -184,7 +184,7 @@ final class AcmeSpec {
             return;
         }
         List<Located<String>> names = AcmeNamesType.names(listener);
-        if (names.isEmpty() && setting.value().isEmpty()) {
+        if (names.isEmpty() && AcmeNamesType.isOn(setting.value())) {
             reading.refuse(
                     setting.spot(),
                     "no route has a host name (expected: match.host in a route, or a list of names here)");

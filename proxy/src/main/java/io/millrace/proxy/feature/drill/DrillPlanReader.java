@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.drill;
 
 import io.millrace.proxy.config.ConfigProblem;
-import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.schema.ConfigFile;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
@@ -13,6 +12,7 @@ import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.schema.Variables;
+import io.millrace.proxy.config.schema.YamlEncoding;
 import io.millrace.proxy.config.schema.YamlTree;
 import io.millrace.proxy.config.spec.UnixSocketSpec;
 import io.millrace.proxy.config.value.Addresses;
@@ -101,7 +101,7 @@ public final class DrillPlanReader {
     public static String text(Path file) throws InvalidPlanException {
         Reading reading = new Reading(file.toString(), Map.of());
         byte[] bytes = ConfigFile.bytesOrNull(file, "a drill plan", reading);
-        String text = bytes == null ? null : ConfigReader.textOrNull(bytes, reading);
+        String text = bytes == null ? null : YamlEncoding.decode(bytes, reading);
         if (text == null || !fits(text, reading)) {
             throw new InvalidPlanException(reading);
         }

@@ -15,6 +15,7 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.StatusMember;
@@ -434,6 +435,7 @@ public final class Reporter {
                 running.text().sha256(),
                 running.text().withoutSecrets(),
                 overrides(),
-                ReloadReport.ofOrNull(reloads.lastOrNull()));
+                ReloadReport.ofOrNull(reloads.lastOrNull()),
+                running.text().included().stream().map(IncludedFile::name).toList());
     }
 }

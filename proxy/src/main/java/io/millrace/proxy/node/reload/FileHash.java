@@ -5,35 +5,49 @@ import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.WallClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The hash of the configuration file as it is now. It is read again only when it has changed. Threading: any. */
+/** Compares the files with the active configuration. They are read again only after a change. Threading: any. */
 @NullMarked
 final class FileHash {
     /** A file that is younger may be written again without a new time stamp. */
     private static final long SETTLED_MILLIS = 2_000;
 
     private final Path file;
-    private @Nullable FileStamp stamp;
-    private @Nullable String sha256;
+    private Map<Path, FileStamp> stamps = Map.of();
+    private @Nullable String comparedWith;
+    private boolean differs;
 
     FileHash(Path file) {
         this.file = file;
     }
 
     /** A pipe or device cannot be read twice, so it never differs. */
-    synchronized boolean differsFrom(String active) {
+    synchronized boolean differsFrom(ConfigText active) {
         FileStamp now = FileStamp.of(file);
         if (now.bytes() >= 0 && !Files.isRegularFile(file)) {
             return false;
         }
-        if (!now.equals(stamp)) {
-            sha256 = ConfigText.sha256OrNull(file);
-            boolean settled = now.bytes() < 0
-                    || WallClock.source().millis() - now.modified().toMillis() > SETTLED_MILLIS;
-            stamp = settled ? now : null;
+        List<Path> included = active.includedOnDiskOrNull();
+        if (included == null) {
+            return true;
         }
-        return !active.equals(sha256);
+        Map<Path, FileStamp> current = new HashMap<>(Map.of(file, now));
+        included.forEach(path -> current.put(path, FileStamp.of(path)));
+        if (!current.equals(stamps) || !active.sha256().equals(comparedWith)) {
+            differs = !active.isOnDisk(file);
+            comparedWith = active.sha256();
+            stamps = current.values().stream().allMatch(FileHash::isSettled) ? current : Map.of();
+        }
+        return differs;
+    }
+
+    private static boolean isSettled(FileStamp stamp) {
+        return stamp.bytes() < 0
+                || WallClock.source().millis() - stamp.modified().toMillis() > SETTLED_MILLIS;
     }
 }

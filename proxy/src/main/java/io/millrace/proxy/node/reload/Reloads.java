@@ -167,7 +167,7 @@ public final class Reloads {
     }
 
     private boolean fileDiffers() {
-        return fileHash != null && fileHash.differsFrom(running.text().sha256());
+        return fileHash != null && fileHash.differsFrom(running.text());
     }
 
     /** An alert about a revert lasts until the file is fixed, and one about a failed revert until the next change. */

@@ -2,6 +2,7 @@ package io.millrace.proxy.node.reload;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferSink;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +31,13 @@ public final class RollbackUpgrade {
      *
      * @param base64 null if it is too large
      * @param beforeRollout whether a rollback of the cluster returns to it
+     * @param included null from a build that reads only one file
      */
-    record SentFile(String sha256, @Nullable String base64, boolean beforeRollout) {}
+    record SentFile(
+            String sha256,
+            @Nullable String base64,
+            boolean beforeRollout,
+            @Nullable List<IncludedFile> included) {}
 
     private RollbackUpgrade() {}
 
@@ -40,10 +47,17 @@ public final class RollbackUpgrade {
             if (read != null) {
                 String hash = read.text().sha256();
                 byte[] bytes = read.text().bytes();
+                List<IncludedFile> included = read.text().included();
+                long size = bytes.length
+                        + included.stream()
+                                .mapToLong(file ->
+                                        (long) file.bytes().length + file.name().length())
+                                .sum();
                 successor.send(FILE.of(new SentFile(
                         hash,
-                        bytes.length > MAX_BYTES ? null : Base64.getEncoder().encodeToString(bytes),
-                        beforeRollout != null && beforeRollout.text().sha256().equals(hash))));
+                        size > MAX_BYTES ? null : Base64.getEncoder().encodeToString(bytes),
+                        beforeRollout != null && beforeRollout.text().sha256().equals(hash),
+                        size > MAX_BYTES ? List.of() : included)));
             }
         }
     }
@@ -72,7 +86,10 @@ public final class RollbackUpgrade {
     private static ConfigReader.@Nullable Valid read(String name, SentFile file) {
         ConfigReader.Result result = file.base64() == null
                 ? null
-                : ConfigReader.read(name, Base64.getDecoder().decode(file.base64()));
+                : ConfigReader.readKept(
+                        name,
+                        Base64.getDecoder().decode(file.base64()),
+                        Objects.requireNonNullElse(file.included(), List.of()));
         if (result instanceof ConfigReader.Valid valid) {
             return valid;
         }

@@ -84,6 +84,7 @@ final class OffKeysTest {
             "header",
             "host-regex",
             "if-header",
+            "include",
             "method",
             "methods",
             "name",
