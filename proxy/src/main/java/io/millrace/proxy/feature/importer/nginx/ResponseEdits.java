@@ -170,7 +170,7 @@ final class ResponseEdits {
             protective.forEach(header -> add(header, "default"));
             draft.differs(
                     page.location().block(),
-                    "on this route, all files get its security headers, and the index page gets no others from it");
+                    "where this route falls back to the page, it sends only this location's security headers, and other files get them too");
         }
     }
 

@@ -256,8 +256,12 @@ final class Upstreams {
                                     : "Millrace cannot hash this key, and uses the client's address");
                 }
                 case "sticky" -> {
-                    if (method.arg(0).equals("cookie") && method.arg(1).matches("[\\w-]+")) {
-                        pool.child("affinity").put("cookie", method.arg(1));
+                    // The third-party module of this name has only options.
+                    String cookie = method.arg(0).equals("cookie")
+                            ? method.arg(1)
+                            : NginxValues.option(method, "name", "route");
+                    if (method.arg(0).matches("|cookie|\\w+=.*") && cookie.matches("[\\w-]+")) {
+                        pool.child("affinity").put("cookie", cookie);
                         out.differs(method, pool, "the cookie has Millrace's own value and attributes");
                     } else {
                         out.refused(method, "only sticky cookie is translated; set the pool's affinity by hand");

@@ -117,6 +117,7 @@ class NginxGuardsTest {
             {request: 4GiB, response: 32KiB}       | location / { client_max_body_size 4g; proxy_max_temp_file_size 0; APP }
             buffering: {response: off}             | location / { proxy_buffering off; APP }
             buffering: off                         | location /a { APP } location /b { proxy_pass http://b; } location /g { grpc_pass a; }
+            cookie: route                          | upstream a { server a:1; server b:1; sticky path=/; }
             per-endpoint: 2 | upstream a { server a:1 max_conns=9; server b:1 max_conns=2; }
             idle-connections: {max: 0} | location / { proxy_set_header Connection close; APP }
             {head: 2KiB, target: 1KiB} | large_client_header_buffers 2 1k; listen 80 default_server backlog=9;
