@@ -179,13 +179,17 @@ public sealed interface Probe {
      * @param verify false takes any certificate, for backends whose certificate nobody keeps
      * @param alpn protocols to offer, unless the probe needs HTTP/2; empty for none
      * @param material asked before each handshake, so that renewed certificates are used at once; null for none
+     * @param verifyName false accepts a trusted certificate for any name
      */
-    record TlsTrust(String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material) {
+    record TlsTrust(String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material, boolean verifyName) {
         public TlsTrust {
             alpn = List.copyOf(alpn);
         }
 
-        /** Without ALPN and without a client certificate. */
+        /** With the check of the certificate's name. */
+public TlsTrust(String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material) { this(serverName, caFile, verify, alpn, material, true); }
+
+/** Without ALPN and without a client certificate. */
         public TlsTrust(String serverName, Path caFile, boolean verify) {
             this(serverName, caFile, verify, List.of(), null);
         }

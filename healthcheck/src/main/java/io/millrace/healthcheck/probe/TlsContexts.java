@@ -35,7 +35,7 @@ final class TlsContexts {
     /** Enough for a client certificate in each of many pools; each holds some hundred KiB at most. */
     static final int MAX_CONTEXTS = 1024;
 
-    private record Key(Path caFile, boolean verify, List<String> alpn, TlsMaterial material) {}
+    private record Key(Path caFile, boolean verify, boolean verifyName, List<String> alpn, TlsMaterial material) {}
 
     private final EventLoop loop;
     private final Executor threads;
@@ -55,7 +55,7 @@ final class TlsContexts {
     Future<SslContext> of(TlsTrust trust, boolean http2) {
         Key key = new Key(
                 trust.caFile(),
-                trust.verify(),
+                trust.verify(), trust.verifyName(),
                 http2 ? List.of(ApplicationProtocolNames.HTTP_2) : trust.alpn(),
                 trust.material() == null ? null : trust.material().get());
         Future<SslContext> known = contexts.get(key);
@@ -102,7 +102,7 @@ final class TlsContexts {
                 .sslProvider(SslProvider.JDK)
                 .sessionCacheSize(1)
                 .trustManager(key.verify ? VerifiedTrust.in(trusted(key)) : new NoVerification())
-                .endpointIdentificationAlgorithm(key.verify ? "HTTPS" : null);
+                .endpointIdentificationAlgorithm(key.verify && key.verifyName ? "HTTPS" : null);
         if (!key.alpn.isEmpty()) {
             builder.applicationProtocolConfig(new ApplicationProtocolConfig(
                     Protocol.ALPN,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls of the pool; null for clear text
  * @param protocol the pool's {@code upstream-protocol}
- * @param ownVerify whether the check itself decides on verification, by {@code verify} or {@code ca-file}
+ * @param ownVerify whether the check itself decides on verification, as by {@code verify} or {@code ca-file}
  */
 @NullMarked
 public record CheckInheritance(@Nullable PoolTlsConfig tls, UpstreamProtocol protocol, boolean ownVerify) {
@@ -59,13 +59,13 @@ public record CheckInheritance(@Nullable PoolTlsConfig tls, UpstreamProtocol pro
             return own;
         }
         if (own == null) {
-            return new TlsTrust(tls.serverName(), null, tls.verify(), alpn, material);
+            return new TlsTrust(tls.serverName(), null, tls.verify(), alpn, material, tls.verifyName());
         }
         return new TlsTrust(
                 own.serverName() == null ? tls.serverName() : own.serverName(),
                 own.caFile(),
                 ownVerify ? own.verify() : tls.verify(),
                 alpn,
-                material);
+                material, ownVerify ? own.verifyName() : tls.verifyName());
     }
 }

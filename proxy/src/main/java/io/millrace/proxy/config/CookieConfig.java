@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param domain null for the host that was asked
  * @param maxAge null for as long as the browser runs
  * @param secretFile its secrets, one a line; null for one that this process makes up
+ * @param noCache whether a response that gives the cookie is kept out of shared caches
  */
 public record CookieConfig(
         String name,
@@ -18,7 +19,20 @@ public record CookieConfig(
         Secure secure,
         boolean httpOnly,
         SameSite sameSite,
-        FileRef secretFile) {
+        FileRef secretFile, Mode mode, boolean noCache) {
+
+/** The longest value that stands for an endpoint. */
+public static final int MAX_VALUE = 128;
+
+/** Who sets the cookie. Except with {@link #INSERT}, the application does, and gets it back. */
+public enum Mode { INSERT,
+/** The endpoint's value and a tilde go before the application's. */
+PREFIX,
+/** The endpoint's value replaces the application's. */
+REWRITE,
+/** The application writes the endpoint's value itself. */
+PASSIVE }
+
 
     /** Whether browsers send it over TLS only. */
     public enum Secure {

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
  * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port}; else null
  * @param localhost whether {@code ::1} is tried when the address refuses; see {@link Localhost}
  * @param reportedDown whether the registry that it was discovered in reports it as failing
+ * @param cookie its value in the pool's affinity cookie; null for a signed one
  */
 public record EndpointConfig(
         InetSocketAddress address,
@@ -25,7 +26,7 @@ public record EndpointConfig(
         AdminState state,
         HealthCheckConfig healthCheck,
         boolean localhost,
-        boolean reportedDown) {
+        boolean reportedDown, String cookie) {
 
     /** Takes from the address whether it was written as {@code localhost}, which its {@code equals} ignores. */
     public EndpointConfig(
@@ -35,7 +36,7 @@ public record EndpointConfig(
             int weight,
             AdminState state,
             HealthCheckConfig healthCheck) {
-        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address), false);
+        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address), false, null);
     }
 
     /** The host name as TLS needs it, without a final dot; null for an address. */
@@ -57,6 +58,6 @@ public record EndpointConfig(
                 state,
                 healthCheck,
                 false,
-                reportedDown);
+                reportedDown, cookie);
     }
 }

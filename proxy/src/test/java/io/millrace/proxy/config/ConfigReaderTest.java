@@ -389,13 +389,13 @@ public final class ConfigReaderTest {
     void takesEveryKeyOfTlsToEndpoints() {
         assertThat(pool("tls: off").upstream()).isEqualTo(CLEAR_TEXT);
         assertThat(pool("tls: {}").upstream().tls())
-                .isEqualTo(new PoolTlsConfig(true, null, null, null, TlsProfile.INTERMEDIATE, List.of()));
+                .isEqualTo(new PoolTlsConfig(true, true, null, null, null, TlsProfile.INTERMEDIATE, List.of()));
         assertThat(pool("tls: { verify: false, ca: ca.pem, server-name: A.example, certificate: c.pem, key: c.key,"
                                 + " password-file: c.pass, profile: modern, alpn: [ h2, http/1.1 ] }")
                         .upstream()
                         .tls())
                 .isEqualTo(new PoolTlsConfig(
-                        false,
+                        false, true,
                         file("ca.pem"),
                         "a.example",
                         new CertificateFiles(file("c.pem"), file("c.key"), file("c.pass"), null),

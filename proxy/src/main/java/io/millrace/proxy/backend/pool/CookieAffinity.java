@@ -1,5 +1,8 @@
 package io.millrace.proxy.backend.pool;
 
+import java.util.HashSet;
+import io.millrace.proxy.config.PoolConfig;
+import java.util.Set;
 import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -29,12 +32,15 @@ public final class CookieAffinity implements Affinity {
     private final byte[] attributes;
     private final boolean failsWhenDown;
 
-    CookieAffinity(AffinityConfig config, Secrets secrets, String pool, List<Endpoint> endpoints) {
-        CookieConfig cookie = config.cookie();
+    private final CookieConfig cookie;
+
+/** The fixed values by place, with null for an endpoint that has a token; empty if all have one. */
+private final byte[][] values;
+
+CookieAffinity(PoolConfig pool, Secrets secrets, List<Endpoint> endpoints) { AffinityConfig config = pool.affinity(); this.cookie = config.cookie(); this.values = fixedValues(pool);
         this.name = ascii(cookie.name());
         this.tokens = new Tokens(
-                secrets,
-                pool,
+                secrets, pool.name(),
                 endpoints.stream()
                         .map(endpoint -> endpoint.identity().hostAndPort())
                         .toList());
@@ -43,7 +49,13 @@ public final class CookieAffinity implements Affinity {
         this.failsWhenDown = config.onDown() == OnDown.FAIL;
     }
 
-    private static String attributes(CookieConfig cookie) {
+    /** Of endpoints with the same value, as those of one host name, the first keeps it. */
+private static byte[][] fixedValues(PoolConfig pool) {
+Set<String> taken = new HashSet<>();
+byte[][] values = pool.zones().stream().flatMap(zone -> zone.endpoints().stream()).map(each -> each.cookie() != null && taken.add(each.cookie()) ? ascii(each.cookie()) : null).toArray(byte[][]::new);
+return taken.isEmpty() ? new byte[0][] : values; }
+
+private static String attributes(CookieConfig cookie) {
         String sameSite = cookie.sameSite().name();
         return "; Path=" + cookie.path()
                 + (cookie.domain() == null ? "" : "; Domain=" + cookie.domain())
@@ -62,10 +74,16 @@ public final class CookieAffinity implements Affinity {
         return name;
     }
 
-    /** What stands for which endpoint, by its place in the pool. */
-    public Tokens tokens() {
-        return tokens;
-    }
+    public CookieConfig config() { return cookie; }
+
+/** As {@link Tokens#find}, and also for fixed values. */
+public int find(byte[] bytes, int from, int to) {
+for (int place = 0; place < values.length; place++) {
+if (values[place] != null && Arrays.equals(values[place], 0, values[place].length, bytes, from, to)) { return Tokens.current(place); } }
+return tokens.find(bytes, from, to); }
+
+/** What stands for the endpoint at {@code place}. Ownership: shared, not to be changed. */
+public byte[] value(int place) { return place < values.length && values[place] != null ? values[place] : tokens.of(place); }
 
     @Override
     public boolean failsWhenDown() {
@@ -78,7 +96,7 @@ public final class CookieAffinity implements Affinity {
      * @param overTls whether the client came over TLS
      */
     public byte[] binding(int place, boolean overTls) {
-        byte[] token = tokens.of(place);
+        byte[] token = value(place);
         byte[] more = overTls && secure == Secure.AUTO ? SECURE : NOTHING;
         byte[] value = Arrays.copyOf(name, name.length + 1 + token.length + attributes.length + more.length);
         int at = name.length;

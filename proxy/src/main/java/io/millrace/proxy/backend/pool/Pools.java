@@ -131,7 +131,7 @@ public final class Pools {
             return TableAffinity.ofOrNull(affinity, nextSessions, config.name(), endpoints, workers);
         }
         Secrets ofPool = nextSecrets.getOrDefault(config.name(), ownSecrets);
-        return new CookieAffinity(affinity, ofPool, config.name(), endpoints);
+        return new CookieAffinity(config, ofPool, endpoints);
     }
 
     private Pool next(

@@ -100,7 +100,10 @@ public final class Tokens {
         return wrong < 0 ? NONE : found[slot(high, low)] - 1;
     }
 
-    /** The endpoint, by its place in the list, that something found stands for. */
+    /** The result of {@link #find} for an endpoint's current token. */
+public static int current(int endpoint) { return endpoint << 1; }
+
+/** The endpoint, by its place in the list, that something found stands for. */
     public static int endpoint(int found) {
         return found >> 1;
     }

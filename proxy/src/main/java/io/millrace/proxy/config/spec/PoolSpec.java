@@ -1,5 +1,6 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.proxy.config.value.Localhost;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.EndpointConfig;
@@ -96,7 +97,7 @@ public final class PoolSpec {
             Key.withDefault("weight", Scalars.whole(0, 256), "1", "Relative share of traffic; 0 for no new traffic");
     private static final ShortForm<InetSocketAddress> ENDPOINT = new ShortForm<>(
             new Section(Section.join(
-                    List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT),
+                    List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT, AffinitySpec.VALUE),
                     FeatureSpec.Place.ENDPOINT,
                     List.of())),
             ADDRESS);
@@ -316,7 +317,7 @@ public final class PoolSpec {
                 own.compareTo(zoneState) > 0 ? own : zoneState,
                 endpoint.says(CheckPortSpec.CHECK_PORT)
                         ? healthCheckOrNull(pool, CheckPortSpec.applyTo(pool.of(HEALTH_CHECK), endpoint))
-                        : null);
+                        : null, Localhost.isAt(address), false, endpoint.of(AffinitySpec.VALUE));
     }
 
     /** The tier of a zone, whether the file says it or not; null when it was refused. */

@@ -86,7 +86,9 @@ public final class ProbeSpec {
             "as for the pool; else, or with ca-file, true",
             "Verify the certificate; false accepts any (tls, https, grpc)");
 
-    static final Key<String> SEND =
+    static final Key<Boolean> VERIFY_NAME = Key.optional("verify-name", Scalars.bool(), "as for the pool; else, or with ca-file or verify, true", "Verify the name in the certificate (tls, https, grpc)");
+
+static final Key<String> SEND =
             Key.optional("send", new Secret<>(ProbeTypes.bytes()), "none", "Payload of the datagram; required (udp)");
     static final Key<String> EXPECT_PREFIX = Key.optional(
             "expect-prefix",
@@ -104,7 +106,7 @@ public final class ProbeSpec {
     static final List<Key<?>> OF_HTTP =
             List.of(PATH, METHOD, HOST, FIELDS, EXPECT_STATUS, EXPECT_BODY, EXPECT_BODY_REGEX, DRAIN_ON_404, IDENTITY);
     static final List<Key<?>> OF_GRPC = List.of(SERVICE, TLS);
-    static final List<Key<?>> OVER_TLS = List.of(SERVER_NAME, CA_FILE, VERIFY);
+    static final List<Key<?>> OVER_TLS = List.of(SERVER_NAME, CA_FILE, VERIFY, VERIFY_NAME);
     static final List<Key<?>> OF_UDP = List.of(SEND, EXPECT_PREFIX);
     static final List<Key<?>> OF_COMMAND = List.of(COMMAND);
 
@@ -154,7 +156,7 @@ public final class ProbeSpec {
     private static TlsTrust trust(Values check) {
         FileRef authorities = check.of(CA_FILE);
         Path caFile = authorities == null ? null : authorities.path();
-        return new TlsTrust(check.of(SERVER_NAME), caFile, !Boolean.FALSE.equals(check.of(VERIFY)));
+        return new TlsTrust(check.of(SERVER_NAME), caFile, !Boolean.FALSE.equals(check.of(VERIFY)), List.of(), null, !Boolean.FALSE.equals(check.of(VERIFY_NAME)));
     }
 
     private static String orEmpty(String text) {

@@ -23,7 +23,8 @@ import java.util.List;
 final class UpstreamSpec {
     private static final Key<Boolean> VERIFY =
             Key.withDefault("verify", Scalars.bool(), "true", "Verify the endpoint's certificate; false accepts any");
-    static final Key<FileRef> CA =
+    private static final Key<Boolean> VERIFY_NAME = Key.withDefault("verify-name", Scalars.bool(), "true", "Verify the name in the certificate; false accepts any that ca has signed");
+static final Key<FileRef> CA =
             Key.optional("ca", new FileType(), "the JDK's trust store", "Trusted CA certificates, as PEM");
     private static final Key<String> SERVER_NAME = Key.optional(
             "server-name",
@@ -40,8 +41,7 @@ final class UpstreamSpec {
     static final Key<Values> TLS = Key.optional(
             "tls",
             new OffOr(new Section(List.of(
-                    VERIFY,
-                    CA,
+                    VERIFY, VERIFY_NAME, CA,
                     SERVER_NAME,
                     CERTIFICATE,
                     CertificateKeys.KEY,
@@ -95,7 +95,7 @@ final class UpstreamSpec {
         return tls == null
                 ? null
                 : new PoolTlsConfig(
-                        tls.of(VERIFY),
+                        tls.of(VERIFY), tls.of(VERIFY_NAME),
                         tls.of(CA),
                         tls.of(SERVER_NAME),
                         certificateOrNull(tls),

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * TLS towards the endpoints of a pool.
  *
- * @param verify whether the certificate must be valid and for the right name
+ * @param verify whether the certificate must be valid
+ * @param verifyName whether a verified certificate must also be for the right name
  * @param ca certificates of the authorities to trust, in PEM; null for those of the JDK
  * @param serverName sent as SNI, and what the certificate must be for; null for the endpoint's own host name, or its
  *     address where it has none
@@ -14,7 +15,7 @@ import java.util.List;
  * @param alpn offered on connections that carry the bytes of clients who have agreed on nothing; empty for nothing
  */
 public record PoolTlsConfig(
-        boolean verify,
+        boolean verify, boolean verifyName,
         FileRef ca,
         String serverName,
         CertificateFiles certificate,

@@ -46,12 +46,14 @@ public final class EditableHeaders {
                 "a header name such as X-Real-IP", MAX_NAME, NAME_FORM, text -> editable(text, refusesHost));
     }
 
-    private static String editable(String name, boolean refusesHost) throws Refused {
-        String lowerCase = name.toLowerCase(Locale.ROOT);
-        if (FIXED.contains(lowerCase)) {
+    /** Whether Millrace writes this header itself, for the framing or the connection. */
+public static boolean isFixed(String name) { return FIXED.contains(name.toLowerCase(Locale.ROOT)); }
+
+private static String editable(String name, boolean refusesHost) throws Refused {
+        if (isFixed(name)) {
             throw new Refused("framing or hop-by-hop header", "another header; Millrace writes this one itself");
         }
-        if (refusesHost && lowerCase.equals("host")) {
+        if (refusesHost && name.equalsIgnoreCase("host")) {
             throw new Refused("cannot add or remove", "Host under set, or rewrite.host");
         }
         return name;

@@ -50,7 +50,7 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
 
     @Override
     public Duration longest() {
-        return ha().vrrp() == null && ha().bgp() == null
+        return ha().vrrp().isEmpty() && ha().bgp() == null
                 ? Duration.ZERO
                 : RELEASE_TIMEOUT.plus(WITHDRAWAL).plus(LAST_GRACE);
     }
@@ -99,17 +99,16 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
         }
     }
 
-    /** Whether this node is the VRRP master. */
+    /** Whether this node is a VRRP master. */
     private boolean holdsAddress() {
-        HaConfig.Vrrp vrrp = ha().vrrp();
-        if (vrrp == null) {
-            return false;
-        }
+        return ha().vrrp().stream().anyMatch(this::holdsAddress); }
+
+private boolean holdsAddress(HaConfig.Vrrp vrrp) {
         try {
-            NetworkInterface device = NetworkInterface.getByName(vrrp.interfaceName());
+            NetworkInterface device = NetworkInterface.getByName(vrrp.addressInterface());
             return device != null && device.inetAddresses().anyMatch(ha()::isVirtual);
         } catch (SocketException e) {
-            LOG.warn("cannot list the addresses of {}: {}", vrrp.interfaceName(), e.getMessage());
+            LOG.warn("cannot list the addresses of {}: {}", vrrp.addressInterface(), e.getMessage());
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.ha;
 
+import java.util.List;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.ConfigArgument;
@@ -40,11 +41,11 @@ final class HaCommand implements Runnable {
         if (config == null) {
             return ExitCode.MISUSED;
         }
-        HaConfig.Vrrp vrrp = HaConfig.of(config).vrrp();
-        if (vrrp == null) {
+        List<HaConfig.Vrrp> vrrp = HaConfig.of(config).vrrp();
+        if (vrrp.isEmpty()) {
             throw missing(file, "vrrp", "interface: eth0, router-id: 7");
         }
-        return print(KeepalivedFile.generate(HaConfig.of(config).addresses(), vrrp, config.admin()));
+        try { return print(KeepalivedFile.generate(vrrp, config.admin())); } catch (IllegalArgumentException badPassword) { throw CommandFailure.misused(String.valueOf(badPassword.getMessage())); }
     }
 
     @Command(name = "bird", description = "Print bird.conf for BGP and BFD.", mixinStandardHelpOptions = true)

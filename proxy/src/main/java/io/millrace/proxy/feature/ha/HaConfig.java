@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.ha;
 
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.VirtualAddresses;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -18,12 +19,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record HaConfig(
         List<VirtualAddress> addresses,
-        @Nullable Vrrp vrrp,
+        List<Vrrp> vrrp,
         @Nullable Bgp bgp,
         @Nullable List<String> track) implements VirtualAddresses {
 
-    /** For a file without an {@code ha} section. */
-    public static final HaConfig NONE = new HaConfig(List.of(), null, null, List.of());
+    /** A command that stays one quoted word in Keepalived's file. */
+public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
+
+/** For a file without an {@code ha} section. */
+    public static final HaConfig NONE = new HaConfig(List.of(), List.of(), null, List.of());
 
     public HaConfig {
         addresses = List.copyOf(addresses);
@@ -47,9 +51,10 @@ public record HaConfig(
     }
 
     /**
-     * One VRRP group.
+     * One VRRP instance.
      *
      * @param peers the other nodes' addresses for unicast; empty for multicast
+     * @param options further lines of its block in keepalived.conf
      */
     public record Vrrp(
             String interfaceName,
@@ -57,7 +62,10 @@ public record HaConfig(
             int priority,
             Duration interval,
             boolean preempt,
-            List<InetAddress> peers) {}
+            List<InetAddress> peers, List<VirtualAddress> addresses, String addressInterface, @Nullable FileRef passwordFile, AuthType authType, @Nullable String syncGroup, List<String> options) {}
+
+/** How VRRP version 2 uses its password. */
+public enum AuthType { PASS, AH }
 
     /**
      * The BGP sessions of this node.

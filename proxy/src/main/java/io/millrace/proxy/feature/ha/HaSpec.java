@@ -58,32 +58,7 @@ final class HaSpec {
                     MAX_ITEMS),
             "Virtual IP addresses. Listeners can bind them while another node holds them");
 
-    static final Key<String> INTERFACE =
-            Key.required("interface", MachineTypes.INTERFACE, "Network interface that carries VRRP and the addresses");
-    private static final Key<Integer> VRRP_ROUTER_ID = Key.required(
-            "router-id", Scalars.whole(1, 255), "Virtual router ID: the same on all nodes, and unique on the network");
-    private static final Key<Integer> PRIORITY = Key.withDefault(
-            "priority", Scalars.whole(1, 254), "100", "The ready node with the highest priority takes over");
-    private static final Key<Duration> INTERVAL = Key.withDefault(
-            "interval",
-            Scalars.duration("10ms", "40s"),
-            "150ms",
-            "Time between advertisements, in steps of 10ms. Another node takes over after three are missed");
-    private static final Key<Boolean> PREEMPT = Key.withDefault(
-            "preempt",
-            Scalars.bool(),
-            "false",
-            "Take the addresses from a ready node with a lower priority, which breaks that node's connections");
-    private static final Key<List<Located<InetAddress>>> PEERS = Key.optional(
-            "peers",
-            ListType.of("addresses", MachineTypes.IP, 0, MAX_ITEMS),
-            "multicast",
-            "The other nodes' own addresses, for networks without multicast");
-    private static final Key<Values> VRRP = Key.optional(
-            "vrrp",
-            new Section(List.of(INTERFACE, VRRP_ROUTER_ID, PRIORITY, INTERVAL, PREEMPT, PEERS)),
-            "none",
-            "Active and standby nodes with Keepalived");
+    private static final VrrpSpec INSTANCES = new VrrpSpec(ADDRESSES.type()); private static final Key<List<Located<Values>>> VRRP = INSTANCES.key;
 
     private static final Key<Long> LOCAL_AS = Key.required("local-as", AS_NUMBER, "AS number of this node");
     private static final Key<InetAddress> BGP_ROUTER_ID = Key.optional(
@@ -135,24 +110,16 @@ final class HaSpec {
         if (ha == null) {
             return HaConfig.NONE;
         }
-        Values vrrp = ha.of(VRRP);
+        
         Values bgp = ha.of(BGP);
         return new HaConfig(
                 values(ha.items(ADDRESSES)),
-                vrrp == null ? null : vrrp(vrrp),
+                INSTANCES.build(ha.items(VRRP), values(ha.items(ADDRESSES))),
                 bgp == null ? null : bgp(bgp),
                 ha.says(TRACK) ? values(ha.items(TRACK)) : null);
     }
 
-    private static HaConfig.Vrrp vrrp(Values vrrp) {
-        return new HaConfig.Vrrp(
-                vrrp.of(INTERFACE),
-                vrrp.of(VRRP_ROUTER_ID),
-                vrrp.of(PRIORITY),
-                vrrp.of(INTERVAL),
-                vrrp.of(PREEMPT),
-                values(vrrp.items(PEERS)));
-    }
+    
 
     private static HaConfig.Bgp bgp(Values bgp) {
         List<HaConfig.Neighbor> neighbors = values(bgp.items(NEIGHBORS)).stream()
@@ -161,7 +128,7 @@ final class HaSpec {
         return new HaConfig.Bgp(bgp.of(LOCAL_AS), bgp.of(BGP_ROUTER_ID), neighbors, bgp.of(BFD));
     }
 
-    private static <T> List<T> values(List<Located<T>> items) {
+    static <T> List<T> values(List<Located<T>> items) {
         return items.stream().map(Located::value).toList();
     }
 
@@ -181,7 +148,7 @@ final class HaSpec {
                 root.says(ConfigSpec.CLUSTER),
                 reading);
         if (ha.of(VRRP) != null) {
-            checkVrrp(ha.of(VRRP), addresses, reading);
+            INSTANCES.check(CrossChecks.present(ha.items(VRRP)), addresses, reading);
         }
         if (ha.of(BGP) != null) {
             checkBgp(ha.of(BGP), addresses, reading);
@@ -209,22 +176,6 @@ final class HaSpec {
         if (!track.isEmpty() && !cluster) {
             reading.refuse(
                     track.get(0).spot(), "track compares this node with its peers (expected: a cluster section)");
-        }
-    }
-
-    private static void checkVrrp(Values vrrp, List<Located<VirtualAddress>> addresses, Reading reading) {
-        Duration interval = vrrp.of(INTERVAL);
-        if (interval != null && interval.toMillis() % 10 != 0) {
-            reading.refuse(
-                    vrrp.located(INTERVAL).spot(), "VRRP counts in steps of 10ms (expected: a multiple of 10ms)");
-        }
-        boolean ipv4 = addresses.stream().anyMatch(each -> each.value().ip() instanceof Inet4Address);
-        for (Located<InetAddress> peer : CrossChecks.present(vrrp.items(PEERS))) {
-            if (!addresses.isEmpty() && peer.value() instanceof Inet4Address != ipv4) {
-                reading.refuse(
-                        peer.spot(),
-                        "wrong address family (expected: " + (ipv4 ? "IPv4" : "IPv6") + ", as in addresses)");
-            }
         }
     }
 

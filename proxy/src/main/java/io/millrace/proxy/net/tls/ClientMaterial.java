@@ -85,7 +85,7 @@ record ClientMaterial(
             throws SSLException {
         PoolTlsConfig config = plan.config();
         SslContextBuilder builder =
-                SslContextBuilder.forClient().endpointIdentificationAlgorithm(config.verify() ? "HTTPS" : null);
+                SslContextBuilder.forClient().endpointIdentificationAlgorithm(config.verify() && config.verifyName() ? "HTTPS" : null);
         Profiles.settle(builder, config.profile(), protocols, plan.provider());
         if (config.verify()) {
             builder.trustManager(trust.managerFor(plan.provider()));

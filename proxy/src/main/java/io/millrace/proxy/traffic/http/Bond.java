@@ -113,8 +113,7 @@ final class Bond {
         if (way == Way.TABLE) {
             table.answered(answer, endpoint, nowNanos);
         }
-        boolean binds = way == Way.COOKIE && Answer.ofStatus(answer.status()) != Answer.GATEWAY_FAILURE;
-        return binds ? cookie.bindingOrNull(endpoint, overTls || forwardedSecure) : null;
+        return way == Way.COOKIE ? cookie.bindingOrNull(answer, endpoint, overTls || forwardedSecure) : null;
     }
 
     /** Whether the request has a valid cookie, or a key for the table. */

@@ -96,7 +96,7 @@ final class HeadPart {
         return MISSING;
     }
 
-    private static int next(byte[] bytes, int from, int end, byte wanted) {
+    static int next(byte[] bytes, int from, int end, byte wanted) {
         int at = from;
         while (at < end && bytes[at] != wanted) {
             at++;

@@ -149,8 +149,8 @@ final class ForeignHabitsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            503.http | HTTP/1.0 503 Service Unavailable~Content-Type: text/html~~<p>down | begins with a status line
-            503.html | HTTP/1.1 503~~down                                               | begins with a status line
+            503.http | HTTP/1.0 503 Service Unavailable~Content-Type: text/html~~<p>down |
+            503.html | HTTP/1.1 503~~down                                               |
             503.http | <p>down                                                          | the extension sets the media type
             503.html | HTTP/2 is down                                                   |
             """)

@@ -41,12 +41,8 @@ public final class KeepalivedDialect implements Dialect {
 
     @Override
     public void translate(List<Directive> directives, Translation out) {
-        Directive strict = directives.stream()
-                .filter(directive -> directive.name().equals("global_defs"))
-                .flatMap(globals -> globals.children("vrrp_strict").stream())
-                .findFirst()
-                .orElse(null);
-        VrrpInstances instances = new VrrpInstances(out, strict);
+        
+        VrrpInstances instances = new VrrpInstances(out, directives);
         Set<String> instanceNames = directives.stream()
                 .filter(directive -> directive.name().equals("vrrp_instance"))
                 .map(instance -> instance.arg(0))
@@ -74,7 +70,7 @@ public final class KeepalivedDialect implements Dialect {
                     group.ignore("group|global_tracking|sync_group_tracking_weight");
                     group.differ("track_.*", out.root(), VrrpInstances.USES_READY);
                     group.differ("smtp_alert", out.root(), VrrpInstances.NO_MAIL);
-                    group.refuseGuard("notify.*", VrrpInstances.COPY_BY_HAND);
+                    
                 }
                 case "static_ipaddress", "bfd_instance" -> out.refused(directive, VrrpInstances.COPY_BY_HAND);
                 case "static_routes", "static_rules" -> out.refusedGuard(directive, VrrpInstances.COPY_BY_HAND);
@@ -101,9 +97,9 @@ public final class KeepalivedDialect implements Dialect {
                 setting.children().forEach(out::translated);
             } else if (setting.name()
                     .matches(
-                            "vrrp_mcast_group[46]|vrrp_check_unicast_src|.*notify_fifo.*|startup_script|shutdown_script")) {
+                            "vrrp_check_unicast_src|.*notify_fifo.*|startup_script|shutdown_script")) {
                 out.refusedGuard(setting, VrrpInstances.COPY_BY_HAND);
-            } else if (GLOBAL_TUNING.matcher(setting.name()).matches()) {
+            } else if (setting.name().startsWith("vrrp_mcast_group")) { out.needsAction(setting, "the standard multicast group is used; check that no other cluster has this router-id, or list peers"); } else if (GLOBAL_TUNING.matcher(setting.name()).matches()) {
                 out.ignored(setting);
             }
         }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
+import io.millrace.proxy.feature.ha.HaConfig;
+import io.millrace.proxy.feature.importer.core.UniqueNames;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
@@ -12,57 +14,81 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the {@code vrrp_instance} blocks into {@code ha}, which has one instance on one interface. */
+/** Translates the {@code vrrp_instance} blocks into {@code ha}. */
 @NullMarked
 final class VrrpInstances {
 
     static final String COPY_BY_HAND = "Millrace has no such key; add it to the output of `millrace ha keepalived`";
     static final String USES_READY = "replaced by Millrace's /ready, which gives the addresses up when it fails";
     static final String NO_MAIL = "no mail is sent; use Millrace's alarms";
-    private static final String ALL_PORTS =
-            "the node would accept all packets for its virtual addresses; close the other ports in a firewall";
-
     private final Translation out;
-    private final @Nullable Directive globalStrict;
-    private final Set<String> addresses = new LinkedHashSet<>();
-    private @Nullable Mapping first;
+private final List<Directive> file;
+private final List<Mapping> instances = new ArrayList<>();
+private final Set<String> addresses = new LinkedHashSet<>();
+private final UniqueNames passwordFiles = new UniqueNames();
 
-    /** {@code globalStrict} is the file's vrrp_strict, if it has one. */
-    VrrpInstances(Translation out, @Nullable Directive globalStrict) {
-        this.globalStrict = globalStrict;
-        this.out = out;
-    }
+VrrpInstances(Translation out, List<Directive> file) { this.file = file; this.out = out; }
 
-    void add(Directive instance) {
-        KeepalivedBlock block = new KeepalivedBlock(instance, out);
-        Mapping vrrp = settings(block);
-        List<String> own = addresses(instance);
-        if (own.isEmpty() || !vrrp.has("interface") || !vrrp.has("router-id")) {
-            out.refused(instance, "it needs interface, virtual_router_id and virtual_ipaddress; write ha by hand");
-            return;
-        }
-        if (first == null) {
-            first = vrrp;
-            out.needsAction(
-                    instance,
-                    vrrp,
-                    "`millrace ha keepalived` writes VRRP version 3 without a password; switch all nodes together");
-        } else if (Objects.equals(first.get("interface"), vrrp.get("interface"))
-                && Objects.equals(first.get("priority"), vrrp.get("priority"))) {
-            out.differs(instance, first, "merged into the first instance, so their addresses move together");
-        } else {
-            out.refused(
-                    instance,
-                    "Millrace has one instance, and this one has another interface or priority; add it to the output"
-                            + " of `millrace ha keepalived`");
-            return;
-        }
-        addresses.addAll(own);
-        out.root().child("admin");
-        out.root().child("ha").put("addresses", List.copyOf(addresses)).put("vrrp", first);
-    }
+void add(Directive instance) {
+KeepalivedBlock block = new KeepalivedBlock(instance, out);
+Mapping vrrp = settings(block);
+List<String> own = addresses(instance, vrrp);
+if (own.isEmpty() || !vrrp.has("interface") || !vrrp.has("router-id")) {
+out.refused(instance, "it needs interface, virtual_router_id and virtual_ipaddress; write ha by hand"); return; }
+protection(block, vrrp, own);
+scripts(instance, vrrp);
+syncGroup(instance, vrrp);
+out.needsAction(instance, vrrp, "replace keepalived.conf with the output of `millrace ha keepalived`" + (vrrp.has("password-file") ? "" : ", on all nodes together, since it uses VRRP version 3"));
+addresses.addAll(own);
+instances.add(vrrp.put("addresses", own));
+out.root().child("admin");
+out.root().child("ha").put("addresses", List.copyOf(addresses)).put("vrrp", instances.size() > 1 ? instances : new Mapping().putAll(vrrp).put("addresses", null)); }
 
-    private Mapping settings(KeepalivedBlock block) {
+private @Nullable Directive global(String name) {
+return file.stream().filter(directive -> directive.name().equals("global_defs")).flatMap(globals -> globals.children(name).stream()).findFirst().orElse(null); }
+
+private void protection(KeepalivedBlock block, Mapping vrrp, List<String> own) {
+Directive ownStrict = block.last("strict_mode");
+Directive strict = ownStrict == null ? global("vrrp_strict") : ownStrict;
+boolean isStrict = strict != null && !strict.arg(0).matches("off|false|no");
+Directive accept = block.last("accept", "no_accept");
+Directive mode = accept == null && isStrict ? strict : accept;
+if (mode != null && !mode.name().equals("accept")) {
+out.needsAction(mode, vrrp.put("accept", false), "Keepalived still drops packets to the virtual addresses; to serve on them, delete accept: false"); }
+Directive authentication = block.last("authentication");
+if (authentication == null) { return; }
+authentication.children().forEach(out::translated);
+Directive version = global("vrrp_version");
+if (isStrict || own.get(0).contains(":") || block.word(version == null ? "2" : version.arg(0), "version").equals("3")) {
+out.differs(authentication, vrrp, "left out, as Keepalived ignores it in strict mode and in VRRP version 3"); return; }
+String name = passwordFiles.take("vrrp") + ".password";
+boolean signs = authentication.children().stream().anyMatch(line -> line.args().equals(List.of("auth_type", "AH")));
+Duration interval = (Duration) Objects.requireNonNull(vrrp.get("interval"));
+vrrp.put("password-file", name).put("auth-type", signs ? "ah" : null).put("interval", Duration.ofSeconds(Math.max(1, interval.plusMillis(500).toSeconds())));
+out.needsAction(authentication, vrrp, "the password is not copied; write it into the file " + name); }
+
+/** A group's scripts go to its first instance, which changes its state with the group. */
+private void syncGroup(Directive instance, Mapping vrrp) {
+for (Directive group : file) {
+if (group.name().equals("vrrp_sync_group") && (!group.children(instance.arg(0)).isEmpty() || group.children("group").stream().flatMap(list -> list.children().stream()).anyMatch(member -> member.args().contains(instance.arg(0))))) {
+String name = new UniqueNames().take(group.arg(0));
+if (instances.stream().noneMatch(other -> name.equals(other.get("sync-group")))) { scripts(group, vrrp); }
+vrrp.put("sync-group", name); } } }
+
+private void scripts(Directive block, Mapping vrrp) {
+Directive defaultUser = global("script_user");
+for (Directive script : block.children()) {
+if (!script.name().matches("notify(_master|_backup|_fault|_stop)?")) { continue; }
+String state = script.name().equals("notify") ? "any" : script.name().substring("notify_".length());
+String user = script.args().size() > 1 ? script.arg(1) : defaultUser == null ? "root" : defaultUser.arg(0);
+Mapping notify = vrrp.child("notify");
+if (!script.arg(0).matches(HaConfig.COMMAND_FORM) || !user.matches("[\\w-]+") || notify.has(state) || (notify.has("user") && !user.equals(notify.get("user")))) {
+out.refusedGuard(script, "notify takes one user, and for each state one absolute path with plain arguments");
+} else {
+notify.put("user", user).put(state, script.arg(0));
+out.needsAction(script, vrrp, "it runs as notify.user, for an instance with a new name; check that it starts no old balancer"); } } }
+
+private Mapping settings(KeepalivedBlock block) {
         Mapping vrrp = new Mapping();
         Directive device = block.last("interface");
         int routerId = block.number(0, 1, 255, "virtual_router_id");
@@ -87,40 +113,26 @@ final class VrrpInstances {
         }
         block.ignore("garp_.*|gna_.*|debug|version|native_ipv6|lower_prio_no_advert|higher_prio_send_advert"
                 + "|skip_check_adv_addr|promote_secondaries|kernel_rx_buf_size|linkbeat_use_polling");
-        block.refuseGuard("authentication", "VRRP version 3 has none; let only the peers send IP protocol 112");
-        block.refuseGuard("no_accept", ALL_PORTS);
-        Directive ownStrict = block.last("strict_mode");
-        Directive strict = ownStrict == null ? globalStrict : ownStrict;
-        // Strict mode implies no_accept.
-        if (block.last("accept") == null && strict != null && !strict.arg(0).matches("off|false|no")) {
-            out.refusedGuard(strict, ALL_PORTS);
-        }
-        block.differ("track_(script|process|file|bfd)", vrrp, USES_READY);
+        Directive source = block.last("unicast_src_ip", "mcast_src_ip"); vrrp.put("source", source == null ? null : source.arg(0)); block.differ("track_(script|process|file|bfd)", vrrp, USES_READY);
         block.differ("track_interface|dont_track_primary", vrrp, "only the VRRP interface and /ready are tracked");
-        block.differ("(unicast|mcast)_src_ip", vrrp, "advertisements come from the interface's primary address");
+        
         block.differ("preempt_delay", vrrp, "a node preempts as soon as it is ready");
         block.differ("lvs_sync_daemon.*", vrrp, "connections are not replicated; `cluster` shares sticky sessions");
         block.differ("smtp_alert", vrrp, NO_MAIL);
-        block.refuseGuard("notify.*|virtual_routes|virtual_rules|check_unicast_src", COPY_BY_HAND);
+        block.refuseGuard("virtual_routes|virtual_rules|check_unicast_src", COPY_BY_HAND);
         block.refuse("use_vmac|vmac_xmit_base|use_ipvlan", COPY_BY_HAND);
         return vrrp;
     }
 
-    private List<String> addresses(Directive instance) {
-        List<String> found = new ArrayList<>();
-        String device = instance.children("interface").stream()
-                .map(directive -> directive.arg(0))
-                .findFirst()
-                .orElse("");
+    private List<String> addresses(Directive instance, Mapping vrrp) { List<String> found = new ArrayList<>(); Object device = null;
         for (Directive list : instance.children()) {
             if (list.name().startsWith("virtual_ipaddress")) {
                 out.translated(list);
                 for (Directive entry : list.children()) {
                     int dev = entry.args().indexOf("dev");
-                    if (dev >= 0 && !entry.arg(dev + 1).equals(device)) {
-                        out.refused(entry, "the address is on another interface than VRRP; set ha.vrrp.interface");
-                        continue;
-                    }
+                    Object own = dev < 0 ? vrrp.get("interface") : entry.arg(dev + 1);
+if (device != null && !device.equals(own)) { out.refused(entry, "an instance has its addresses on one interface; add one in the same sync-group"); continue; }
+device = own; vrrp.put("address-interface", Objects.equals(own, vrrp.get("interface")) ? null : own);
                     found.add(entry.arg(0));
                     out.translated(entry);
                     int scope = entry.args().indexOf("scope");

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Replaces the body of an error with a page from the configuration. The status stays. */
+/** Replaces the body of an error with a page from the configuration.  */
 @NullMarked
 final class ErrorPages implements ResponseFilter {
 
@@ -52,16 +52,14 @@ final class ErrorPages implements ResponseFilter {
         if (page == null || !replaces(page, response) || isGrpc(request)) {
             return;
         }
-        LocalResponse.Builder replacement = LocalResponse.status(response.status())
-                .header(CONTENT_TYPE.toString(), MediaTypes.of(page.file().toString()))
-                .body(page.content().bytes());
+        LocalResponse.Builder replacement = LocalResponse.status(page.head().status()).body(page.body()); page.head().headers().forEach(header -> replacement.header(header.getKey(), header.getValue()));
         ResponseHead head = response.head();
         for (int field = 0; field < head.fieldCount(); field++) {
             if (response.isLocal() && REQUEST_ID.matches(head, field)) {
                 replacement.header(REQUEST_ID.toString(), head.value(field));
             }
             for (HeaderName name : KEPT) {
-                if (!head.dropped(field) && name.matches(head, field)) {
+                if (!head.dropped(field) && name.matches(head, field) && !overrides(page, name)) {
                     replacement.header(name.toString(), head.value(field));
                 }
             }
@@ -70,7 +68,9 @@ final class ErrorPages implements ResponseFilter {
         request.record(served);
     }
 
-    /** A fixed response keeps a body of its own. */
+    private static boolean overrides(Page page, HeaderName name) { return page.head().headers().stream().anyMatch(own -> own.getKey().equalsIgnoreCase(name.toString())); }
+
+/** A fixed response keeps a body of its own. */
     private static boolean replaces(Page page, Response response) {
         return response.isLocal() ? response.isError() || response.contentLength() == 0 : page.backend();
     }

@@ -16,9 +16,13 @@ record ErrorPagesConfig(Map<Integer, Page> byStatus) implements PolicyConfig {
     /**
      * One page.
      *
+     * @param source the name of its file, or "text"
+     * @param head the status and headers that it is sent with
      * @param backend whether it also replaces a backend's response
      */
-    public record Page(FileRef file, Content content, boolean backend) {}
+    public record Page(String source, WholeResponse head, Content content, boolean backend) {
+
+byte[] body() { byte[] all = content.bytes(); return head.bodyStart() == 0 ? all : Arrays.copyOfRange(all, head.bodyStart(), all.length); } }
 
     /** The bytes of a file, shared by all pages that name it. */
     public static final class Content {
@@ -53,7 +57,7 @@ record ErrorPagesConfig(Map<Integer, Page> byStatus) implements PolicyConfig {
     public String describe() {
         return new TreeMap<>(byStatus)
                 .entrySet().stream()
-                        .map(each -> each.getKey() + " " + each.getValue().file()
+                        .map(each -> each.getKey() + " " + each.getValue().source()
                                 + (each.getValue().backend() ? " (also for backend responses)" : ""))
                         .collect(Collectors.joining(", ", "error-pages: ", ""));
     }

@@ -36,13 +36,14 @@ final class ErrorPagesSpec implements ValueType<ErrorPagesConfig> {
     /** A page is written without backpressure, so it must be small. */
     private static final int MAX_KIBIBYTES = 256;
 
-    private static final Pattern STATUS_LINE = Pattern.compile("\\x{FEFF}?\\s*HTTP/[0-9.]+ +[0-9]{3}");
+    
     private static final ScalarType<Integer> STATUS = Scalars.whole(400, 599);
     private static final Key<FileRef> FILE =
-            Key.required("file", new FileType(), "The page, at most 256 KiB. Its extension sets the media type");
+            Key.optional("file", new FileType(), "none", "The page, at most 256 KiB: a body, whose media type follows the extension, or a whole response");
+private static final Key<String> TEXT = Key.optional("text", Scalars.text("HTML, or a whole response", 65_536, "[^\\x00]+", text -> text), "none", "The page itself, in place of file");
     private static final Key<Boolean> BACKEND =
             Key.withDefault("backend", Scalars.bool(), "false", "Also replace backend responses with this status");
-    private static final ShortForm<FileRef> PAGE = new ShortForm<>(new Section(List.of(FILE, BACKEND)), FILE);
+    private static final ShortForm<FileRef> PAGE = new ShortForm<>(new Section(List.of(FILE, TEXT, BACKEND)), FILE);
 
     @Override
     public @Nullable ErrorPagesConfig read(Node node, String path, Reading reading) {
@@ -58,7 +59,7 @@ final class ErrorPagesSpec implements ValueType<ErrorPagesConfig> {
             if (status != null && !seen.add(status)) {
                 reading.refuse(Spot.of(key, path), new Refused("duplicate status", "once"), status.toString());
             } else if (status != null) {
-                Page page = page(entry.getValueNode(), path + "." + status, reading);
+                Page page = page(status, entry.getValueNode(), path + "." + status, reading);
                 if (page != null) {
                     pages.put(status, page);
                 }
@@ -67,45 +68,26 @@ final class ErrorPagesSpec implements ValueType<ErrorPagesConfig> {
         return new ErrorPagesConfig(pages);
     }
 
-    private static @Nullable Page page(Node node, String path, Reading reading) {
-        Values page = PAGE.read(node, path, reading);
-        FileRef file = page == null ? null : page.of(FILE);
-        if (page == null || file == null) {
-            return null;
-        }
-        try {
-            boolean first = !reading.pages().containsKey(file.path());
-            byte[] content =
-                    reading.pages().computeIfAbsent(file.path(), name -> SecretFileType.bytes(name, MAX_KIBIBYTES));
-            if (first) {
-                warnOfHaproxyFile(file, content, page.located(FILE).spot(), reading);
-            }
-            return new Page(file, new ErrorPagesConfig.Content(content), Boolean.TRUE.equals(page.of(BACKEND)));
-        } catch (IllegalArgumentException unreadable) {
-            reading.refuse(page.located(FILE).spot(), Refused.printable(file + ": " + unreadable.getMessage()));
-            return null;
-        }
-    }
+    private static @Nullable Page page(int status, Node node, String path, Reading reading) {
+Values page = PAGE.read(node, path, reading);
+if (page == null) { return null; }
+if (page.says(FILE) == page.says(TEXT)) { reading.refuse(Spot.of(node, path), page.says(FILE) ? "text beside file (expected: one of them)" : Section.missing(FILE)); return null; }
+FileRef file = page.of(FILE);
+if (file == null && page.of(TEXT) == null) { return null; }
+String source = file == null ? "text" : file.toString();
+Spot spot = (file == null ? page.located(TEXT) : page.located(FILE)).spot();
+try {
+boolean first = file != null && !reading.pages().containsKey(file.path());
+byte[] content = file == null ? page.of(TEXT).getBytes(StandardCharsets.UTF_8) : reading.pages().computeIfAbsent(file.path(), name -> SecretFileType.bytes(name, MAX_KIBIBYTES));
+WholeResponse head = WholeResponse.parse(new String(content, StandardCharsets.ISO_8859_1));
+if (head == null) {
+String type = MediaTypes.of(file == null ? "page.html" : source);
+head = new WholeResponse(status, List.of(Map.entry("Content-Type", type)), 0);
+if (first && source.endsWith(".http")) { reading.warn(spot, Refused.printable(source) + " is sent as " + type + ", because the extension sets the media type; rename it to .html, .json or .txt"); } }
+return new Page(source, head, new ErrorPagesConfig.Content(content), Boolean.TRUE.equals(page.of(BACKEND)));
+} catch (IllegalArgumentException invalid) { reading.refuse(spot, Refused.printable(source + ": " + invalid.getMessage())); return null; } }
 
-    /** HAProxy's {@code errorfile} is a whole response, and its name ends in {@code .http} by convention. */
-    private static void warnOfHaproxyFile(FileRef file, byte[] content, Spot spot, Reading reading) {
-        String start = new String(content, 0, Math.min(content.length, 32), StandardCharsets.UTF_8);
-        String name = Refused.printable(file.toString());
-        if (STATUS_LINE.matcher(start).lookingAt()) {
-            reading.warn(
-                    spot,
-                    name
-                            + " begins with a status line, as HAProxy's errorfile does, and clients would see it in the body;"
-                            + " keep only what follows the first empty line, in a file such as 503.html");
-        } else if (name.endsWith(".http")) {
-            reading.warn(
-                    spot,
-                    name + " is sent as " + MediaTypes.of(name)
-                            + ", because the extension sets the media type; rename it to .html, .json or .txt");
-        }
-    }
-
-    @Override
+@Override
     public String expected() {
         return "a mapping from statuses 400..599 to files";
     }

@@ -54,18 +54,8 @@ final class ValueReplacer {
                 String value = replaced(old, request);
                 moved |= !value.equals(old);
                 if (moved) {
-                    move(head, field, value);
+                    head.replace(field, name, value);
                 }
-            }
-        }
-    }
-
-    private void move(Head head, int field, String value) {
-        head.drop(field);
-        if (!value.isEmpty()) {
-            head.add(name, value);
-            if (head.neverIndexed(field)) {
-                head.markNeverIndexed(head.fieldCount() - 1);
             }
         }
     }

@@ -48,7 +48,7 @@ final class KeepalivedImportTest {
                 directory,
                 imported(INSTANCE.formatted("web", 120, "unicast_peer {\n192.0.2.2\n}", "192.0.2.10/24 dev eth0")));
         HaConfig ha = HaConfig.of(config);
-        assertThat(KeepalivedFile.generate(ha.addresses(), ha.vrrp(), config.admin()))
+        assertThat(KeepalivedFile.generate(ha.vrrp(), config.admin()))
                 .contains("interface eth0\n", "virtual_router_id 51\n", "priority 120\n", "advert_int 1\n")
                 .contains("192.0.2.2\n", "192.0.2.10/24\n")
                 .doesNotContain("nopreempt");
@@ -57,9 +57,9 @@ final class KeepalivedImportTest {
     @Test
     void nopreemptHoldsOnlyForABackup() throws Exception {
         String backup = INSTANCE.formatted("web", 100, "nopreempt\nadvert_int 0.25", "192.0.2.10");
-        assertThat(ha(backup).vrrp().preempt()).isFalse();
-        assertThat(ha(backup).vrrp().interval()).isEqualTo(Duration.ofMillis(250));
-        assertThat(ha(backup.replace("BACKUP", "MASTER")).vrrp().preempt()).isTrue();
+        assertThat(ha(backup).vrrp().get(0).preempt()).isFalse();
+        assertThat(ha(backup).vrrp().get(0).interval()).isEqualTo(Duration.ofMillis(250));
+        assertThat(ha(backup.replace("BACKUP", "MASTER")).vrrp().get(0).preempt()).isTrue();
     }
 
     @Test
