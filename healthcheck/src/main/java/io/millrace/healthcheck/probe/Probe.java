@@ -181,15 +181,24 @@ public sealed interface Probe {
      * @param material asked before each handshake, so that renewed certificates are used at once; null for none
      * @param verifyName false accepts a trusted certificate for any name
      */
-    record TlsTrust(String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material, boolean verifyName) {
+    record TlsTrust(
+            String serverName,
+            Path caFile,
+            boolean verify,
+            List<String> alpn,
+            Supplier<TlsMaterial> material,
+            boolean verifyName) {
         public TlsTrust {
             alpn = List.copyOf(alpn);
         }
 
         /** With the check of the certificate's name. */
-public TlsTrust(String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material) { this(serverName, caFile, verify, alpn, material, true); }
+        public TlsTrust(
+                String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material) {
+            this(serverName, caFile, verify, alpn, material, true);
+        }
 
-/** Without ALPN and without a client certificate. */
+        /** Without ALPN and without a client certificate. */
         public TlsTrust(String serverName, Path caFile, boolean verify) {
             this(serverName, caFile, verify, List.of(), null);
         }

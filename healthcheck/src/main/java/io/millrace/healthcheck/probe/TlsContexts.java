@@ -55,7 +55,8 @@ final class TlsContexts {
     Future<SslContext> of(TlsTrust trust, boolean http2) {
         Key key = new Key(
                 trust.caFile(),
-                trust.verify(), trust.verifyName(),
+                trust.verify(),
+                trust.verifyName(),
                 http2 ? List.of(ApplicationProtocolNames.HTTP_2) : trust.alpn(),
                 trust.material() == null ? null : trust.material().get());
         Future<SslContext> known = contexts.get(key);

@@ -66,6 +66,7 @@ public record CheckInheritance(@Nullable PoolTlsConfig tls, UpstreamProtocol pro
                 own.caFile(),
                 ownVerify ? own.verify() : tls.verify(),
                 alpn,
-                material, ownVerify ? own.verifyName() : tls.verifyName());
+                material,
+                ownVerify ? own.verifyName() : tls.verifyName());
     }
 }

@@ -19,20 +19,26 @@ public record CookieConfig(
         Secure secure,
         boolean httpOnly,
         SameSite sameSite,
-        FileRef secretFile, Mode mode, boolean noCache) {
+        FileRef secretFile,
+        Mode mode,
+        boolean noCache) {
 
-/** The longest value that stands for an endpoint. */
-public static final int MAX_VALUE = 128;
+    /** The longest value that stands for an endpoint. */
+    public static final int MAX_VALUE = 128;
 
-/** Who sets the cookie. Except with {@link #INSERT}, the application does, and gets it back. */
-public enum Mode { INSERT,
-/** The endpoint's value and a tilde go before the application's. */
-PREFIX,
-/** The endpoint's value replaces the application's. */
-REWRITE,
-/** The application writes the endpoint's value itself. */
-PASSIVE }
+    /** The characters of RFC 6265, without the tilde that ends a prefix. */
+    public static final String VALUE_FORM = "[!#-+\\--:<-\\[\\]-}]{1," + MAX_VALUE + "}";
 
+    /** Who sets the cookie. Except with {@link #INSERT}, the application does, and gets it back. */
+    public enum Mode {
+        INSERT,
+        /** The endpoint's value and a tilde go before the application's. */
+        PREFIX,
+        /** The endpoint's value replaces the application's. */
+        REWRITE,
+        /** The application writes the endpoint's value itself. */
+        PASSIVE
+    }
 
     /** Whether browsers send it over TLS only. */
     public enum Secure {

@@ -26,7 +26,8 @@ public record EndpointConfig(
         AdminState state,
         HealthCheckConfig healthCheck,
         boolean localhost,
-        boolean reportedDown, String cookie) {
+        boolean reportedDown,
+        String cookie) {
 
     /** Takes from the address whether it was written as {@code localhost}, which its {@code equals} ignores. */
     public EndpointConfig(
@@ -58,6 +59,7 @@ public record EndpointConfig(
                 state,
                 healthCheck,
                 false,
-                reportedDown, cookie);
+                reportedDown,
+                cookie);
     }
 }

@@ -26,7 +26,11 @@ public final class CookieSecrets {
             CookieConfig cookie =
                     pool.affinity() == null ? null : pool.affinity().cookie();
             FileRef file = cookie == null ? null : cookie.secretFile();
-            boolean signs = pool.discovered() || pool.zones().stream().flatMap(zone -> zone.endpoints().stream()).anyMatch(each -> each.cookie() == null); if (cookie != null && file == null && signs && config.cluster() != null) {
+            boolean signs = pool.discovered()
+                    || pool.zones().stream()
+                            .flatMap(zone -> zone.endpoints().stream())
+                            .anyMatch(each -> each.cookie() == null);
+            if (cookie != null && file == null && signs && config.cluster() != null) {
                 loading.warn(
                         "pool " + pool.name() + ": each node of the cluster makes up its own secret for cookie "
                                 + cookie.name()

@@ -395,7 +395,8 @@ public final class ConfigReaderTest {
                         .upstream()
                         .tls())
                 .isEqualTo(new PoolTlsConfig(
-                        false, true,
+                        false,
+                        true,
                         file("ca.pem"),
                         "a.example",
                         new CertificateFiles(file("c.pem"), file("c.key"), file("c.pass"), null),

@@ -1,8 +1,5 @@
 package io.millrace.proxy.backend.pool;
 
-import java.util.HashSet;
-import io.millrace.proxy.config.PoolConfig;
-import java.util.Set;
 import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -10,10 +7,13 @@ import io.millrace.proxy.config.AffinityConfig;
 import io.millrace.proxy.config.AffinityConfig.OnDown;
 import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.config.CookieConfig.Secure;
+import io.millrace.proxy.config.PoolConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The cookie by which clients of a pool stay with the endpoint that they were given: what it is called, what stands for whom, and how
@@ -34,13 +34,17 @@ public final class CookieAffinity implements Affinity {
 
     private final CookieConfig cookie;
 
-/** The fixed values by place, with null for an endpoint that has a token; empty if all have one. */
-private final byte[][] values;
+    /** The fixed values by place, with null for an endpoint that has a token; empty if all have one. */
+    private final byte[][] values;
 
-CookieAffinity(PoolConfig pool, Secrets secrets, List<Endpoint> endpoints) { AffinityConfig config = pool.affinity(); this.cookie = config.cookie(); this.values = fixedValues(pool);
+    CookieAffinity(PoolConfig pool, Secrets secrets, List<Endpoint> endpoints) {
+        AffinityConfig config = pool.affinity();
+        this.cookie = config.cookie();
+        this.values = fixedValues(pool);
         this.name = ascii(cookie.name());
         this.tokens = new Tokens(
-                secrets, pool.name(),
+                secrets,
+                pool.name(),
                 endpoints.stream()
                         .map(endpoint -> endpoint.identity().hostAndPort())
                         .toList());
@@ -50,12 +54,16 @@ CookieAffinity(PoolConfig pool, Secrets secrets, List<Endpoint> endpoints) { Aff
     }
 
     /** Of endpoints with the same value, as those of one host name, the first keeps it. */
-private static byte[][] fixedValues(PoolConfig pool) {
-Set<String> taken = new HashSet<>();
-byte[][] values = pool.zones().stream().flatMap(zone -> zone.endpoints().stream()).map(each -> each.cookie() != null && taken.add(each.cookie()) ? ascii(each.cookie()) : null).toArray(byte[][]::new);
-return taken.isEmpty() ? new byte[0][] : values; }
+    private static byte[][] fixedValues(PoolConfig pool) {
+        Set<String> taken = new HashSet<>();
+        byte[][] values = pool.zones().stream()
+                .flatMap(zone -> zone.endpoints().stream())
+                .map(each -> each.cookie() != null && taken.add(each.cookie()) ? ascii(each.cookie()) : null)
+                .toArray(byte[][]::new);
+        return taken.isEmpty() ? new byte[0][] : values;
+    }
 
-private static String attributes(CookieConfig cookie) {
+    private static String attributes(CookieConfig cookie) {
         String sameSite = cookie.sameSite().name();
         return "; Path=" + cookie.path()
                 + (cookie.domain() == null ? "" : "; Domain=" + cookie.domain())
@@ -74,16 +82,24 @@ private static String attributes(CookieConfig cookie) {
         return name;
     }
 
-    public CookieConfig config() { return cookie; }
+    public CookieConfig config() {
+        return cookie;
+    }
 
-/** As {@link Tokens#find}, and also for fixed values. */
-public int find(byte[] bytes, int from, int to) {
-for (int place = 0; place < values.length; place++) {
-if (values[place] != null && Arrays.equals(values[place], 0, values[place].length, bytes, from, to)) { return Tokens.current(place); } }
-return tokens.find(bytes, from, to); }
+    /** As {@link Tokens#find}, and also for fixed values. */
+    public int find(byte[] bytes, int from, int to) {
+        for (int place = 0; place < values.length; place++) {
+            if (values[place] != null && Arrays.equals(values[place], 0, values[place].length, bytes, from, to)) {
+                return Tokens.current(place);
+            }
+        }
+        return tokens.find(bytes, from, to);
+    }
 
-/** What stands for the endpoint at {@code place}. Ownership: shared, not to be changed. */
-public byte[] value(int place) { return place < values.length && values[place] != null ? values[place] : tokens.of(place); }
+    /** What stands for the endpoint at {@code place}. Ownership: shared, not to be changed. */
+    public byte[] value(int place) {
+        return place < values.length && values[place] != null ? values[place] : tokens.of(place);
+    }
 
     @Override
     public boolean failsWhenDown() {

@@ -101,9 +101,11 @@ public final class Tokens {
     }
 
     /** The result of {@link #find} for an endpoint's current token. */
-public static int current(int endpoint) { return endpoint << 1; }
+    public static int current(int endpoint) {
+        return endpoint << 1;
+    }
 
-/** The endpoint, by its place in the list, that something found stands for. */
+    /** The endpoint, by its place in the list, that something found stands for. */
     public static int endpoint(int found) {
         return found >> 1;
     }

@@ -71,12 +71,26 @@ final class AffinitySpec {
             "a generated secret, kept in node.state-dir",
             "File of secrets, one per line. The first signs new cookies and all are accepted. Use the same file on"
                     + " every node");
-    private static final Key<CookieConfig.Mode> MODE = Key.withDefault("mode", Scalars.oneOf(CookieConfig.Mode.class), "insert", "Set a cookie (insert), or use the application's: extend its value (prefix), replace it (rewrite) or only" + " read it (passive)");
-private static final Key<Boolean> NO_CACHE = Key.withDefault("no-cache", Scalars.bool(), "false", "Add Cache-Control: private to responses that insert the cookie");
+    private static final Key<CookieConfig.Mode> MODE = Key.withDefault(
+            "mode",
+            Scalars.oneOf(CookieConfig.Mode.class),
+            "insert",
+            "Set a cookie (insert), or use the application's: extend its value (prefix), replace it (rewrite) or only"
+                    + " read it (passive)");
+    private static final Key<Boolean> NO_CACHE = Key.withDefault(
+            "no-cache", Scalars.bool(), "false", "Add Cache-Control: private to responses that insert the cookie");
 
-static final Key<String> VALUE = Key.optional("cookie", Scalars.text("a cookie value without ~, such as web1", CookieConfig.MAX_VALUE, "[!#-+\\--:<-\\[\\]-}]+", text -> text), "a signed value", "Fixed value for this endpoint in affinity.cookie. It needs no secret, but clients can guess it");
+    static final Key<String> VALUE = Key.optional(
+            "cookie",
+            Scalars.text(
+                    "a cookie value without ~, such as web1",
+                    CookieConfig.MAX_VALUE,
+                    CookieConfig.VALUE_FORM,
+                    text -> text),
+            "a signed value",
+            "Fixed value for this endpoint in affinity.cookie. It needs no secret, but clients can guess it");
 
-private static final ShortForm<String> COOKIE_FORM = new ShortForm<>(
+    private static final ShortForm<String> COOKIE_FORM = new ShortForm<>(
             new Section(List.of(NAME, PATH, DOMAIN, MAX_AGE, SECURE, HTTP_ONLY, SAME_SITE, SECRET_FILE, MODE, NO_CACHE))
                     .withDefaults(DependentDefault.when(
                             cookie -> cookie.of(SAME_SITE) == SameSite.NONE, SECURE, Secure.ALWAYS)),
@@ -137,7 +151,9 @@ private static final ShortForm<String> COOKIE_FORM = new ShortForm<>(
                 cookie.of(SECURE),
                 cookie.of(HTTP_ONLY),
                 cookie.of(SAME_SITE),
-                cookie.of(SECRET_FILE), cookie.of(MODE), cookie.of(NO_CACHE));
+                cookie.of(SECRET_FILE),
+                cookie.of(MODE),
+                cookie.of(NO_CACHE));
     }
 
     static void check(Values pool, Reading reading) {
@@ -159,9 +175,15 @@ private static final ShortForm<String> COOKIE_FORM = new ShortForm<>(
     }
 
     private static void checkCookie(Values cookie, Reading reading) {
-for (Key<?> key : List.of(PATH, DOMAIN, MAX_AGE, HTTP_ONLY, SAME_SITE, SECURE, NO_CACHE)) {
-if (cookie.says(key) && cookie.of(MODE) != null && cookie.of(MODE) != CookieConfig.Mode.INSERT) {
-reading.refuse(cookie.located(key).spot(), key.name() + " for a cookie that the application sets (expected: mode insert, or response-cookies)"); return; } }
+        for (Key<?> key : List.of(PATH, DOMAIN, MAX_AGE, HTTP_ONLY, SAME_SITE, SECURE, NO_CACHE)) {
+            if (cookie.says(key) && cookie.of(MODE) != null && cookie.of(MODE) != CookieConfig.Mode.INSERT) {
+                reading.refuse(
+                        cookie.located(key).spot(),
+                        key.name()
+                                + " for a cookie that the application sets (expected: mode insert, or response-cookies)");
+                return;
+            }
+        }
         if (cookie.of(SAME_SITE) == SameSite.NONE && cookie.of(SECURE) != Secure.ALWAYS) {
             reading.refuse(
                     cookie.located(SAME_SITE).spot(),

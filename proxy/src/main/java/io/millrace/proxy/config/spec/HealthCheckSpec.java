@@ -204,6 +204,8 @@ public final class HealthCheckSpec {
             return null;
         }
         return new CheckInheritance(
-                pool.tls(), pool.protocol(), check.says(ProbeSpec.VERIFY) || check.says(ProbeSpec.VERIFY_NAME) || check.says(ProbeSpec.CA_FILE));
+                pool.tls(),
+                pool.protocol(),
+                check.says(ProbeSpec.VERIFY) || check.says(ProbeSpec.VERIFY_NAME) || check.says(ProbeSpec.CA_FILE));
     }
 }

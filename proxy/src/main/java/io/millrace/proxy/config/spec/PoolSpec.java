@@ -1,6 +1,5 @@
 package io.millrace.proxy.config.spec;
 
-import io.millrace.proxy.config.value.Localhost;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.EndpointConfig;
@@ -23,6 +22,7 @@ import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ShortForm;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -317,7 +317,10 @@ public final class PoolSpec {
                 own.compareTo(zoneState) > 0 ? own : zoneState,
                 endpoint.says(CheckPortSpec.CHECK_PORT)
                         ? healthCheckOrNull(pool, CheckPortSpec.applyTo(pool.of(HEALTH_CHECK), endpoint))
-                        : null, Localhost.isAt(address), false, endpoint.of(AffinitySpec.VALUE));
+                        : null,
+                Localhost.isAt(address),
+                false,
+                endpoint.of(AffinitySpec.VALUE));
     }
 
     /** The tier of a zone, whether the file says it or not; null when it was refused. */

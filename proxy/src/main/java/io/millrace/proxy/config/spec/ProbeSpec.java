@@ -86,9 +86,13 @@ public final class ProbeSpec {
             "as for the pool; else, or with ca-file, true",
             "Verify the certificate; false accepts any (tls, https, grpc)");
 
-    static final Key<Boolean> VERIFY_NAME = Key.optional("verify-name", Scalars.bool(), "as for the pool; else, or with ca-file or verify, true", "Verify the name in the certificate (tls, https, grpc)");
+    static final Key<Boolean> VERIFY_NAME = Key.optional(
+            "verify-name",
+            Scalars.bool(),
+            "as for the pool; else, or with ca-file or verify, true",
+            "Verify the name in the certificate (tls, https, grpc)");
 
-static final Key<String> SEND =
+    static final Key<String> SEND =
             Key.optional("send", new Secret<>(ProbeTypes.bytes()), "none", "Payload of the datagram; required (udp)");
     static final Key<String> EXPECT_PREFIX = Key.optional(
             "expect-prefix",
@@ -156,7 +160,13 @@ static final Key<String> SEND =
     private static TlsTrust trust(Values check) {
         FileRef authorities = check.of(CA_FILE);
         Path caFile = authorities == null ? null : authorities.path();
-        return new TlsTrust(check.of(SERVER_NAME), caFile, !Boolean.FALSE.equals(check.of(VERIFY)), List.of(), null, !Boolean.FALSE.equals(check.of(VERIFY_NAME)));
+        return new TlsTrust(
+                check.of(SERVER_NAME),
+                caFile,
+                !Boolean.FALSE.equals(check.of(VERIFY)),
+                List.of(),
+                null,
+                !Boolean.FALSE.equals(check.of(VERIFY_NAME)));
     }
 
     private static String orEmpty(String text) {

@@ -23,8 +23,12 @@ import java.util.List;
 final class UpstreamSpec {
     private static final Key<Boolean> VERIFY =
             Key.withDefault("verify", Scalars.bool(), "true", "Verify the endpoint's certificate; false accepts any");
-    private static final Key<Boolean> VERIFY_NAME = Key.withDefault("verify-name", Scalars.bool(), "true", "Verify the name in the certificate; false accepts any that ca has signed");
-static final Key<FileRef> CA =
+    private static final Key<Boolean> VERIFY_NAME = Key.withDefault(
+            "verify-name",
+            Scalars.bool(),
+            "true",
+            "Verify the name in the certificate; false accepts any that ca has signed");
+    static final Key<FileRef> CA =
             Key.optional("ca", new FileType(), "the JDK's trust store", "Trusted CA certificates, as PEM");
     private static final Key<String> SERVER_NAME = Key.optional(
             "server-name",
@@ -41,7 +45,9 @@ static final Key<FileRef> CA =
     static final Key<Values> TLS = Key.optional(
             "tls",
             new OffOr(new Section(List.of(
-                    VERIFY, VERIFY_NAME, CA,
+                    VERIFY,
+                    VERIFY_NAME,
+                    CA,
                     SERVER_NAME,
                     CERTIFICATE,
                     CertificateKeys.KEY,
@@ -95,7 +101,8 @@ static final Key<FileRef> CA =
         return tls == null
                 ? null
                 : new PoolTlsConfig(
-                        tls.of(VERIFY), tls.of(VERIFY_NAME),
+                        tls.of(VERIFY),
+                        tls.of(VERIFY_NAME),
                         tls.of(CA),
                         tls.of(SERVER_NAME),
                         certificateOrNull(tls),

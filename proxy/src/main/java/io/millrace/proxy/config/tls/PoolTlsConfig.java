@@ -15,7 +15,8 @@ import java.util.List;
  * @param alpn offered on connections that carry the bytes of clients who have agreed on nothing; empty for nothing
  */
 public record PoolTlsConfig(
-        boolean verify, boolean verifyName,
+        boolean verify,
+        boolean verifyName,
         FileRef ca,
         String serverName,
         CertificateFiles certificate,

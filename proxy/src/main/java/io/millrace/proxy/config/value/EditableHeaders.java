@@ -47,9 +47,11 @@ public final class EditableHeaders {
     }
 
     /** Whether Millrace writes this header itself, for the framing or the connection. */
-public static boolean isFixed(String name) { return FIXED.contains(name.toLowerCase(Locale.ROOT)); }
+    public static boolean isFixed(String name) {
+        return FIXED.contains(name.toLowerCase(Locale.ROOT));
+    }
 
-private static String editable(String name, boolean refusesHost) throws Refused {
+    private static String editable(String name, boolean refusesHost) throws Refused {
         if (isFixed(name)) {
             throw new Refused("framing or hop-by-hop header", "another header; Millrace writes this one itself");
         }

@@ -143,7 +143,8 @@ final class EndpointSets {
                     own.compareTo(state) > 0 ? own : state,
                     null,
                     Localhost.isAt(each.address()),
-                    each.state() == Instance.State.FAILING, null));
+                    each.state() == Instance.State.FAILING,
+                    null));
         }
         return new ZoneConfig(name, tier == 0 ? Role.PRIMARY : Role.BACKUP, tier, endpoints, via);
     }

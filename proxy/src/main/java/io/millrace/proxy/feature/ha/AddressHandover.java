@@ -101,9 +101,10 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
 
     /** Whether this node is a VRRP master. */
     private boolean holdsAddress() {
-        return ha().vrrp().stream().anyMatch(this::holdsAddress); }
+        return ha().vrrp().stream().anyMatch(this::holdsAddress);
+    }
 
-private boolean holdsAddress(HaConfig.Vrrp vrrp) {
+    private boolean holdsAddress(HaConfig.Vrrp vrrp) {
         try {
             NetworkInterface device = NetworkInterface.getByName(vrrp.addressInterface());
             return device != null && device.inetAddresses().anyMatch(ha()::isVirtual);

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.ha;
 
-import java.util.List;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.ConfigArgument;
@@ -9,6 +8,7 @@ import io.millrace.proxy.control.client.OsSignal;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +45,11 @@ final class HaCommand implements Runnable {
         if (vrrp.isEmpty()) {
             throw missing(file, "vrrp", "interface: eth0, router-id: 7");
         }
-        try { return print(KeepalivedFile.generate(vrrp, config.admin())); } catch (IllegalArgumentException badPassword) { throw CommandFailure.misused(String.valueOf(badPassword.getMessage())); }
+        try {
+            return print(KeepalivedFile.generate(vrrp, config.admin()));
+        } catch (IllegalArgumentException badPassword) {
+            throw CommandFailure.misused(String.valueOf(badPassword.getMessage()));
+        }
     }
 
     @Command(name = "bird", description = "Print bird.conf for BGP and BFD.", mixinStandardHelpOptions = true)

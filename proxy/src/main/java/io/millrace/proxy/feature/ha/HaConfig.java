@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.ha;
 
-import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -24,9 +24,9 @@ public record HaConfig(
         @Nullable List<String> track) implements VirtualAddresses {
 
     /** A command that stays one quoted word in Keepalived's file. */
-public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
+    public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
 
-/** For a file without an {@code ha} section. */
+    /** For a file without an {@code ha} section. */
     public static final HaConfig NONE = new HaConfig(List.of(), List.of(), null, List.of());
 
     public HaConfig {
@@ -62,10 +62,19 @@ public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
             int priority,
             Duration interval,
             boolean preempt,
-            List<InetAddress> peers, List<VirtualAddress> addresses, String addressInterface, @Nullable FileRef passwordFile, AuthType authType, @Nullable String syncGroup, List<String> options) {}
+            List<InetAddress> peers,
+            List<VirtualAddress> addresses,
+            String addressInterface,
+            @Nullable FileRef passwordFile,
+            AuthType authType,
+            @Nullable String syncGroup,
+            List<String> options) {}
 
-/** How VRRP version 2 uses its password. */
-public enum AuthType { PASS, AH }
+    /** How VRRP version 2 uses its password. */
+    public enum AuthType {
+        PASS,
+        AH
+    }
 
     /**
      * The BGP sessions of this node.

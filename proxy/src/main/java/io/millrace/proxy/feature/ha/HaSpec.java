@@ -58,7 +58,8 @@ final class HaSpec {
                     MAX_ITEMS),
             "Virtual IP addresses. Listeners can bind them while another node holds them");
 
-    private static final VrrpSpec INSTANCES = new VrrpSpec(ADDRESSES.type()); private static final Key<List<Located<Values>>> VRRP = INSTANCES.key;
+    private static final VrrpSpec INSTANCES = new VrrpSpec(ADDRESSES.type());
+    private static final Key<List<Located<Values>>> VRRP = INSTANCES.key;
 
     private static final Key<Long> LOCAL_AS = Key.required("local-as", AS_NUMBER, "AS number of this node");
     private static final Key<InetAddress> BGP_ROUTER_ID = Key.optional(
@@ -110,7 +111,7 @@ final class HaSpec {
         if (ha == null) {
             return HaConfig.NONE;
         }
-        
+
         Values bgp = ha.of(BGP);
         return new HaConfig(
                 values(ha.items(ADDRESSES)),
@@ -118,8 +119,6 @@ final class HaSpec {
                 bgp == null ? null : bgp(bgp),
                 ha.says(TRACK) ? values(ha.items(TRACK)) : null);
     }
-
-    
 
     private static HaConfig.Bgp bgp(Values bgp) {
         List<HaConfig.Neighbor> neighbors = values(bgp.items(NEIGHBORS)).stream()

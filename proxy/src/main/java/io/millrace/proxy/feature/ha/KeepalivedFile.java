@@ -1,18 +1,18 @@
 package io.millrace.proxy.feature.ha;
 
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.config.value.SecretFileType;
 import io.millrace.proxy.config.AdminConfig;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.SecretFileType;
 import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.math.BigDecimal;
 import java.net.Inet4Address;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,18 +25,24 @@ public final class KeepalivedFile {
     private KeepalivedFile() {}
 
     /** Throws {@link IllegalArgumentException} if a password file cannot be used. */
-public static String generate(List<HaConfig.Vrrp> instances, AdminConfig admin) {
-StringBuilder file = new StringBuilder(preamble(admin));
-Map<String, List<String>> groups = new TreeMap<>();
-for (int i = 0; i < instances.size(); i++) {
-HaConfig.Vrrp vrrp = instances.get(i);
-String name = i == 0 ? "millrace" : "millrace_" + (i + 1);
-file.append('\n').append(instance(name, vrrp));
-if (vrrp.syncGroup() != null) { groups.computeIfAbsent(vrrp.syncGroup(), first -> new ArrayList<>()).add(name); } }
-groups.forEach((name, members) -> file.append("\nvrrp_sync_group " + name + " {\n" + block("group", members) + "}\n"));
-return file.toString(); }
+    public static String generate(List<HaConfig.Vrrp> instances, AdminConfig admin) {
+        StringBuilder file = new StringBuilder(preamble(admin));
+        Map<String, List<String>> groups = new TreeMap<>();
+        for (int i = 0; i < instances.size(); i++) {
+            HaConfig.Vrrp vrrp = instances.get(i);
+            String name = i == 0 ? "millrace" : "millrace_" + (i + 1);
+            file.append('\n').append(instance(name, vrrp));
+            if (vrrp.syncGroup() != null) {
+                groups.computeIfAbsent(vrrp.syncGroup(), first -> new ArrayList<>())
+                        .add(name);
+            }
+        }
+        groups.forEach(
+                (name, members) -> file.append("\nvrrp_sync_group " + name + " {\n" + block("group", members) + "}\n"));
+        return file.toString();
+    }
 
-private static String preamble(AdminConfig admin) {
+    private static String preamble(AdminConfig admin) {
         return String.format(
                 Locale.ROOT,
                 """
@@ -70,16 +76,25 @@ private static String preamble(AdminConfig admin) {
                 AS_NOBODY,
                 admin.tls() == null ? "" : "k",
                 seconds(ReadinessCheck.TIMEOUT),
-                ReadinessCheck.url(admin)); }
+                ReadinessCheck.url(admin));
+    }
 
-private static String instance(String name, HaConfig.Vrrp vrrp) { List<VirtualAddress> addresses = vrrp.addresses();
-String device = vrrp.addressInterface().equals(vrrp.interfaceName()) ? "" : " dev " + vrrp.addressInterface();
-// An advertisement carries one address family. IPv6 addresses then move with the IPv4 ones.
+    private static String instance(String name, HaConfig.Vrrp vrrp) {
+        List<VirtualAddress> addresses = vrrp.addresses();
+        String device = vrrp.addressInterface().equals(vrrp.interfaceName()) ? "" : " dev " + vrrp.addressInterface();
+        // An advertisement carries one address family. IPv6 addresses then move with the IPv4 ones.
         boolean ipv4 = addresses.stream().anyMatch(KeepalivedFile::isIpv4);
-        List<String> advertised =
-                addresses.stream().filter(each -> isIpv4(each) == ipv4).map(each -> each + device).toList();
-        List<String> following =
-                addresses.stream().filter(each -> isIpv4(each) != ipv4).map(each -> each + device).toList();return String.format(Locale.ROOT, """
+        List<String> advertised = addresses.stream()
+                .filter(each -> isIpv4(each) == ipv4)
+                .map(each -> each + device)
+                .toList();
+        List<String> following = addresses.stream()
+                .filter(each -> isIpv4(each) != ipv4)
+                .map(each -> each + device)
+                .toList();
+        return String.format(
+                Locale.ROOT,
+                """
                 vrrp_instance %s {
                     state BACKUP
                     interface %s
@@ -90,29 +105,41 @@ String device = vrrp.addressInterface().equals(vrrp.interfaceName()) ? "" : " de
                         millrace_ready
                     }
                 }
-                """, name,
+                """,
+                name,
                 vrrp.interfaceName(),
                 vrrp.routerId(),
                 vrrp.priority(),
                 seconds(vrrp.interval()),
                 vrrp.preempt() ? "" : "    nopreempt\n",
-                authentication(vrrp), vrrp.options().stream().map(line -> "    " + line + "\n").collect(Collectors.joining()), block("unicast_peer", vrrp.peers().stream().map(IpLiteral::text).toList()),
+                authentication(vrrp),
+                vrrp.options().stream().map(line -> "    " + line + "\n").collect(Collectors.joining()),
+                block("unicast_peer", vrrp.peers().stream().map(IpLiteral::text).toList()),
                 block("virtual_ipaddress", advertised),
                 block("virtual_ipaddress_excluded", following));
     }
 
     private static String authentication(HaConfig.Vrrp vrrp) {
-FileRef file = vrrp.passwordFile();
-if (file == null) { return ""; }
-try {
-String password = SecretFileType.text(file.path(), 1).strip();
-if (!password.matches("[!-~&&[^!#\"{}]]+")) { throw new IllegalArgumentException("not a password (expected: one ASCII word without ! # \" { })"); }
-// Keepalived uses eight characters, and its own test of the file rejects more.
-String used = password.substring(0, Math.min(8, password.length()));
-return "    version 2\n" + block("authentication", List.of("auth_type " + vrrp.authType(), "auth_pass " + used));
-} catch (IllegalArgumentException unusable) { throw new IllegalArgumentException("ha.vrrp.password-file: " + file + ": " + unusable.getMessage(), unusable); } }
+        FileRef file = vrrp.passwordFile();
+        if (file == null) {
+            return "";
+        }
+        try {
+            String password = SecretFileType.text(file.path(), 1).strip();
+            if (!password.matches("[!-~&&[^!#\"{}]]+")) {
+                throw new IllegalArgumentException("not a password (expected: one ASCII word without ! # \" { })");
+            }
+            // Keepalived uses eight characters, and its own test of the file rejects more.
+            String used = password.substring(0, Math.min(8, password.length()));
+            return "    version 2\n"
+                    + block("authentication", List.of("auth_type " + vrrp.authType(), "auth_pass " + used));
+        } catch (IllegalArgumentException unusable) {
+            throw new IllegalArgumentException(
+                    "ha.vrrp.password-file: " + file + ": " + unusable.getMessage(), unusable);
+        }
+    }
 
-private static boolean isIpv4(VirtualAddress address) {
+    private static boolean isIpv4(VirtualAddress address) {
         return address.ip() instanceof Inet4Address;
     }
 

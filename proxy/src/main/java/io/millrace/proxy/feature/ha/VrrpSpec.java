@@ -1,38 +1,38 @@
 package io.millrace.proxy.feature.ha;
 
-import java.net.InetAddress;
-import io.millrace.proxy.config.value.MachineTypes;
+import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.ListType;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.ScalarType;
+import io.millrace.proxy.config.schema.Scalars;
+import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.SectionOrList;
 import io.millrace.proxy.config.schema.ValueType;
-import io.millrace.proxy.config.value.Secret;
-import java.util.stream.Stream;
 import io.millrace.proxy.config.schema.Values;
-import io.millrace.proxy.config.schema.Scalars;
-import java.util.ArrayList;
 import io.millrace.proxy.config.spec.CrossChecks;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.config.schema.Reading;
-import io.millrace.proxy.config.value.FileType;
-import java.util.List;
-import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.config.schema.ListType;
-import io.millrace.proxy.config.schema.Key;
-import io.millrace.proxy.config.schema.Located;
-import java.time.Duration;
-import java.util.Objects;
-import io.millrace.proxy.config.schema.ScalarType;
-import java.net.Inet4Address;
+import io.millrace.proxy.config.value.FileType;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.MachineTypes;
+import io.millrace.proxy.config.value.Secret;
 import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** The keys of {@code ha.vrrp}. No value can end its line, quotation or block in Keepalived's file. */
 @NullMarked
 final class VrrpSpec {
 
-private static final int MAX_ITEMS = 64;
+    private static final int MAX_ITEMS = 64;
 
-private static final Key<String> INTERFACE =
+    private static final Key<String> INTERFACE =
             Key.required("interface", MachineTypes.INTERFACE, "Network interface that carries VRRP and the addresses");
     private static final Key<Integer> VRRP_ROUTER_ID = Key.required(
             "router-id", Scalars.whole(1, 255), "Virtual router ID: the same on all nodes, and unique on the network");
@@ -53,47 +53,123 @@ private static final Key<String> INTERFACE =
             ListType.of("addresses", MachineTypes.IP, 0, MAX_ITEMS),
             "multicast",
             "The other nodes' own addresses, for networks without multicast");
-private static final Key<FileRef> PASSWORD_FILE = Key.optional("password-file", new FileType(), "none", "Password for advertisements, which then use VRRP version 2. Only millrace ha keepalived reads it");
-private static final Key<HaConfig.AuthType> AUTH_TYPE = Key.withDefault("auth-type", Scalars.oneOf(HaConfig.AuthType.class), "pass", "Send the password in clear text (pass), or sign with it (ah)");
-private static final Key<String> ADDRESS_INTERFACE = Key.optional("address-interface", MachineTypes.INTERFACE, "interface", "Network interface that gets the addresses");
-private static final Key<String> SYNC_GROUP = Key.optional("sync-group", Scalars.name("a group"), "none", "Instances with the same group move together");
-private static final Key<InetAddress> SOURCE = Key.optional("source", MachineTypes.IP, "the interface's primary address", "Source address of advertisements");
-private static final Key<Boolean> ACCEPT = Key.withDefault("accept", Scalars.bool(), "true", "With false, Keepalived's firewall rules drop packets to the addresses");
-private static final ScalarType<String> COMMAND = Scalars.text("a program's absolute path and its arguments, without quotes, $ or braces", 512, HaConfig.COMMAND_FORM, text -> text);
-private static final List<Key<String>> SCRIPTS = Stream.of("master", "backup", "fault", "stop", "any").map(state -> Key.optional(state, new Secret<>(COMMAND), "none", state.equals("any") ? "Run at every change, with the new state among its arguments" : "Run on entering the state " + state)).toList();
-private static final Key<String> USER = Key.withDefault("user", Scalars.name("a user"), "root", "User that runs them");
-private static final Key<Values> NOTIFY = Key.optional("notify", new Section(Stream.<Key<?>>concat(SCRIPTS.stream(), Stream.of(USER)).toList()), "none", "Programs that Keepalived runs when the instance changes its state");
+    private static final Key<FileRef> PASSWORD_FILE = Key.optional(
+            "password-file",
+            new FileType(),
+            "none",
+            "Password for advertisements, which then use VRRP version 2. Only millrace ha keepalived reads it");
+    private static final Key<HaConfig.AuthType> AUTH_TYPE = Key.withDefault(
+            "auth-type",
+            Scalars.oneOf(HaConfig.AuthType.class),
+            "pass",
+            "Send the password in clear text (pass), or sign with it (ah)");
+    private static final Key<String> ADDRESS_INTERFACE = Key.optional(
+            "address-interface", MachineTypes.INTERFACE, "interface", "Network interface that gets the addresses");
+    private static final Key<String> SYNC_GROUP =
+            Key.optional("sync-group", Scalars.name("a group"), "none", "Instances with the same group move together");
+    private static final Key<InetAddress> SOURCE = Key.optional(
+            "source", MachineTypes.IP, "the interface's primary address", "Source address of advertisements");
+    private static final Key<Boolean> ACCEPT = Key.withDefault(
+            "accept", Scalars.bool(), "true", "With false, Keepalived's firewall rules drop packets to the addresses");
+    private static final ScalarType<String> COMMAND = Scalars.text(
+            "a program's absolute path and its arguments, without quotes, $ or braces",
+            512,
+            HaConfig.COMMAND_FORM,
+            text -> text);
+    private static final List<Key<String>> SCRIPTS = Stream.of("master", "backup", "fault", "stop", "any")
+            .map(state -> Key.optional(
+                    state,
+                    new Secret<>(COMMAND),
+                    "none",
+                    state.equals("any")
+                            ? "Run at every change, with the new state among its arguments"
+                            : "Run on entering the state " + state))
+            .toList();
+    private static final Key<String> USER =
+            Key.withDefault("user", Scalars.name("a user"), "root", "User that runs them");
+    private static final Key<Values> NOTIFY = Key.optional(
+            "notify",
+            new Section(Stream.<Key<?>>concat(SCRIPTS.stream(), Stream.of(USER)).toList()),
+            "none",
+            "Programs that Keepalived runs when the instance changes its state");
 
-private final Key<List<Located<VirtualAddress>>> addresses;
-final Key<List<Located<Values>>> key;
+    private final Key<List<Located<VirtualAddress>>> addresses;
+    final Key<List<Located<Values>>> key;
 
-VrrpSpec(ValueType<List<Located<VirtualAddress>>> addressList) {
-addresses = Key.optional("addresses", addressList, "all", "Those of ha.addresses that this instance holds");
-Section instance = new Section(List.of(INTERFACE, VRRP_ROUTER_ID, PRIORITY, INTERVAL, PREEMPT, PEERS, SOURCE, PASSWORD_FILE, AUTH_TYPE, addresses, ADDRESS_INTERFACE, SYNC_GROUP, ACCEPT, NOTIFY));
-key = Key.optional("vrrp", new SectionOrList(instance, MAX_ITEMS), "none", "Active and standby nodes with Keepalived"); }
+    VrrpSpec(ValueType<List<Located<VirtualAddress>>> addressList) {
+        addresses = Key.optional("addresses", addressList, "all", "Those of ha.addresses that this instance holds");
+        Section instance = new Section(List.of(
+                INTERFACE,
+                VRRP_ROUTER_ID,
+                PRIORITY,
+                INTERVAL,
+                PREEMPT,
+                PEERS,
+                SOURCE,
+                PASSWORD_FILE,
+                AUTH_TYPE,
+                addresses,
+                ADDRESS_INTERFACE,
+                SYNC_GROUP,
+                ACCEPT,
+                NOTIFY));
+        key = Key.optional(
+                "vrrp", new SectionOrList(instance, MAX_ITEMS), "none", "Active and standby nodes with Keepalived");
+    }
 
-List<HaConfig.Vrrp> build(List<Located<Values>> instances, List<VirtualAddress> all) {
-return HaSpec.values(instances).stream().map(vrrp -> new HaConfig.Vrrp(vrrp.of(INTERFACE), vrrp.of(VRRP_ROUTER_ID), vrrp.of(PRIORITY), vrrp.of(INTERVAL), vrrp.of(PREEMPT), HaSpec.values(vrrp.items(PEERS)),
-vrrp.says(addresses) ? HaSpec.values(vrrp.items(addresses)) : all, vrrp.of(vrrp.says(ADDRESS_INTERFACE) ? ADDRESS_INTERFACE : INTERFACE), vrrp.of(PASSWORD_FILE), vrrp.of(AUTH_TYPE), vrrp.of(SYNC_GROUP), options(vrrp))).toList(); }
+    List<HaConfig.Vrrp> build(List<Located<Values>> instances, List<VirtualAddress> all) {
+        return HaSpec.values(instances).stream()
+                .map(vrrp -> new HaConfig.Vrrp(
+                        vrrp.of(INTERFACE),
+                        vrrp.of(VRRP_ROUTER_ID),
+                        vrrp.of(PRIORITY),
+                        vrrp.of(INTERVAL),
+                        vrrp.of(PREEMPT),
+                        HaSpec.values(vrrp.items(PEERS)),
+                        vrrp.says(addresses) ? HaSpec.values(vrrp.items(addresses)) : all,
+                        vrrp.of(vrrp.says(ADDRESS_INTERFACE) ? ADDRESS_INTERFACE : INTERFACE),
+                        vrrp.of(PASSWORD_FILE),
+                        vrrp.of(AUTH_TYPE),
+                        vrrp.of(SYNC_GROUP),
+                        options(vrrp)))
+                .toList();
+    }
 
-private static List<String> options(Values vrrp) {
-List<String> lines = new ArrayList<>();
-if (vrrp.says(SOURCE)) { lines.add((vrrp.items(PEERS).isEmpty() ? "mcast" : "unicast") + "_src_ip " + IpLiteral.text(vrrp.of(SOURCE))); }
-if (!vrrp.of(ACCEPT)) { lines.add("no_accept"); }
-Values notify = Objects.requireNonNullElse(vrrp.of(NOTIFY), Values.NONE);
-for (Key<String> script : SCRIPTS) { if (notify.says(script)) {
-String keyword = script.name().equals("any") ? "notify" : "notify_" + script.name();
-lines.add(keyword + " \"" + notify.of(script) + "\" " + notify.of(USER)); } }
-return List.copyOf(lines); }
+    private static List<String> options(Values vrrp) {
+        List<String> lines = new ArrayList<>();
+        if (vrrp.says(SOURCE)) {
+            lines.add(
+                    (vrrp.items(PEERS).isEmpty() ? "mcast" : "unicast") + "_src_ip " + IpLiteral.text(vrrp.of(SOURCE)));
+        }
+        if (!vrrp.of(ACCEPT)) {
+            lines.add("no_accept");
+        }
+        Values notify = Objects.requireNonNullElse(vrrp.of(NOTIFY), Values.NONE);
+        for (Key<String> script : SCRIPTS) {
+            if (notify.says(script)) {
+                String keyword = script.name().equals("any") ? "notify" : "notify_" + script.name();
+                lines.add(keyword + " \"" + notify.of(script) + "\" " + notify.of(USER));
+            }
+        }
+        return List.copyOf(lines);
+    }
 
-void check(List<Located<Values>> instances, List<Located<VirtualAddress>> all, Reading reading) {
-List<VirtualAddress> free = new ArrayList<>(HaSpec.values(all));
-for (Located<Values> vrrp : instances) {
-List<Located<VirtualAddress>> own = vrrp.value().says(addresses) ? CrossChecks.present(vrrp.value().items(addresses)) : all;
-if (!own.stream().allMatch(address -> free.remove(address.value()))) { reading.refuse(vrrp.spot(), "an address is not in ha.addresses, or in two instances (expected: addresses of its own)"); }
-checkVrrp(vrrp.value(), own, reading); } }
+    void check(List<Located<Values>> instances, List<Located<VirtualAddress>> all, Reading reading) {
+        List<VirtualAddress> free = new ArrayList<>(HaSpec.values(all));
+        for (Located<Values> vrrp : instances) {
+            List<Located<VirtualAddress>> own = vrrp.value().says(addresses)
+                    ? CrossChecks.present(vrrp.value().items(addresses))
+                    : all;
+            if (!own.stream().allMatch(address -> free.remove(address.value()))) {
+                reading.refuse(
+                        vrrp.spot(),
+                        "an address is not in ha.addresses, or in two instances (expected: addresses of its own)");
+            }
+            checkVrrp(vrrp.value(), own, reading);
+        }
+    }
 
-private static void checkVrrp(Values vrrp, List<Located<VirtualAddress>> addresses, Reading reading) {
+    private static void checkVrrp(Values vrrp, List<Located<VirtualAddress>> addresses, Reading reading) {
         Duration interval = vrrp.of(INTERVAL);
         if (interval != null && interval.toMillis() % 10 != 0) {
             reading.refuse(
@@ -101,8 +177,11 @@ private static void checkVrrp(Values vrrp, List<Located<VirtualAddress>> address
         }
         boolean ipv4 = addresses.stream().anyMatch(each -> each.value().ip() instanceof Inet4Address);
         if (vrrp.says(PASSWORD_FILE) && interval != null && (!ipv4 || interval.toMillis() % 1000 != 0)) {
-reading.refuse(vrrp.located(PASSWORD_FILE).spot(), "a password needs VRRP version 2 (expected: an IPv4 address, and an interval in whole seconds)"); }
-for (Located<InetAddress> peer : CrossChecks.present(vrrp.items(PEERS))) {
+            reading.refuse(
+                    vrrp.located(PASSWORD_FILE).spot(),
+                    "a password needs VRRP version 2 (expected: an IPv4 address, and an interval in whole seconds)");
+        }
+        for (Located<InetAddress> peer : CrossChecks.present(vrrp.items(PEERS))) {
             if (!addresses.isEmpty() && peer.value() instanceof Inet4Address != ipv4) {
                 reading.refuse(
                         peer.spot(),
@@ -110,5 +189,4 @@ for (Located<InetAddress> peer : CrossChecks.present(vrrp.items(PEERS))) {
             }
         }
     }
-
-    }
+}

@@ -84,8 +84,8 @@ record ClientMaterial(
     private static SslContext context(ClientTls.Plan plan, Identity identity, Trust trust, List<String> protocols)
             throws SSLException {
         PoolTlsConfig config = plan.config();
-        SslContextBuilder builder =
-                SslContextBuilder.forClient().endpointIdentificationAlgorithm(config.verify() && config.verifyName() ? "HTTPS" : null);
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .endpointIdentificationAlgorithm(config.verify() && config.verifyName() ? "HTTPS" : null);
         Profiles.settle(builder, config.profile(), protocols, plan.provider());
         if (config.verify()) {
             builder.trustManager(trust.managerFor(plan.provider()));

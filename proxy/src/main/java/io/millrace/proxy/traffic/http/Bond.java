@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.CookieAffinity;
 import io.millrace.proxy.backend.pool.Pool;

@@ -1,17 +1,17 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.config.CookieConfig;
-import io.millrace.proxy.traffic.wire.ResponseHead;
-import io.millrace.proxy.control.admin.Answer;
-import java.nio.charset.StandardCharsets;
-import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.CookieAffinity;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
@@ -26,7 +26,9 @@ import java.util.List;
 final class CookieBond {
 
     private static final byte[] COOKIE = FieldLines.ascii("cookie");
-    private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie"); private static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control"); private static final int NONE = -1;
+    private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
+    private static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
+    private static final int NONE = -1;
 
     private Pool pool;
     private CookieAffinity affinity;
@@ -36,18 +38,28 @@ final class CookieBond {
     /** A copy of the cookie's value for {@link #moveTo}, valid if {@link #hasToken}. Null until a request has one. */
     private byte[] token;
 
-    private int tokenLength; private boolean hasToken;
+    private int tokenLength;
+    private boolean hasToken;
 
     /** Whether the request has a cookie that names an endpoint of this pool. */
     static boolean isBound(CookieAffinity affinity, RequestHead head) {
         long part = HeadPart.cookie(head, affinity.name());
         return part != HeadPart.MISSING
-                && affinity.find(head.bytes(), HeadPart.start(part), tokenEnd(affinity, head.bytes(), HeadPart.start(part), HeadPart.end(part))) >= 0; }
+                && affinity.find(
+                                head.bytes(),
+                                HeadPart.start(part),
+                                tokenEnd(affinity, head.bytes(), HeadPart.start(part), HeadPart.end(part)))
+                        >= 0;
+    }
 
-/** The end of the part of a value that names the endpoint; {@code from} if it has none. */
-private static int tokenEnd(CookieAffinity affinity, byte[] b, int from, int to) {
-if (affinity.config().mode() != CookieConfig.Mode.PREFIX) { return to; }
-int tilde = HeadPart.next(b, from, to, (byte) '~'); return tilde < to ? tilde : from; }
+    /** The end of the part of a value that names the endpoint; {@code from} if it has none. */
+    private static int tokenEnd(CookieAffinity affinity, byte[] b, int from, int to) {
+        if (affinity.config().mode() != CookieConfig.Mode.PREFIX) {
+            return to;
+        }
+        int tilde = HeadPart.next(b, from, to, (byte) '~');
+        return tilde < to ? tilde : from;
+    }
 
     /** Begins with a request: takes the cookie out of it. */
     void read(Pool of, CookieAffinity by, RequestHead head) {
@@ -85,16 +97,28 @@ int tilde = HeadPart.next(b, from, to, (byte) '~'); return tilde < to ? tilde : 
             }
             if (isOurs(b, at, end)) {
                 some = true;
-                int value = at + affinity.name().length + 1; int tokenEnd = tokenEnd(affinity, b, value, end); lookUp(b, value, tokenEnd);
-if (affinity.config().mode() == CookieConfig.Mode.INSERT) { at = cut(head, field, at, end); continue; }
-if (affinity.config().mode() == CookieConfig.Mode.PREFIX && tokenEnd > value) { head.cut(field, value, tokenEnd + 1); end -= tokenEnd + 1 - value; } }
-at = HeadPart.afterSpaces(b, Math.min(end + 1, head.valueEnd(field)), head.valueEnd(field));
+                int value = at + affinity.name().length + 1;
+                int tokenEnd = tokenEnd(affinity, b, value, end);
+                lookUp(b, value, tokenEnd);
+                if (affinity.config().mode() == CookieConfig.Mode.INSERT) {
+                    at = cut(head, field, at, end);
+                    continue;
+                }
+                if (affinity.config().mode() == CookieConfig.Mode.PREFIX && tokenEnd > value) {
+                    head.cut(field, value, tokenEnd + 1);
+                    end -= tokenEnd + 1 - value;
+                }
+            }
+            at = HeadPart.afterSpaces(b, Math.min(end + 1, head.valueEnd(field)), head.valueEnd(field));
         }
         return some;
     }
 
     private void lookUp(byte[] b, int from, int to) {
-        if (found < 0 && to - from <= CookieConfig.MAX_VALUE) { tokenLength = to - from; token = token == null || token.length < tokenLength ? new byte[tokenLength] : token; System.arraycopy(b, from, token, 0, tokenLength);
+        if (found < 0 && to - from <= CookieConfig.MAX_VALUE) {
+            tokenLength = to - from;
+            token = token == null || token.length < tokenLength ? new byte[tokenLength] : token;
+            System.arraycopy(b, from, token, 0, tokenLength);
             hasToken = true;
             found = affinity.find(b, from, to);
         }
@@ -151,33 +175,57 @@ at = HeadPart.afterSpaces(b, Math.min(end + 1, head.valueEnd(field)), head.value
      */
     byte[] bindingOrNull(ResponseHead response, Endpoint endpoint, boolean overTls) {
         int place = pool.placeOf(endpoint);
-        if (affinity.config().mode() != CookieConfig.Mode.INSERT) { editApplicationCookie(response, place); return null; }
-boolean bound = found >= 0 && !Tokens.outdated(found) && Tokens.endpoint(found) == place;
-if (bound || Answer.ofStatus(response.status()) == Answer.GATEWAY_FAILURE) { return null; }
-if (affinity.config().noCache()) { response.add(CACHE_CONTROL, "private"); response.adoptAdded(); }
-countGiven(); return affinity.binding(place, overTls); }
+        if (affinity.config().mode() != CookieConfig.Mode.INSERT) {
+            editApplicationCookie(response, place);
+            return null;
+        }
+        boolean bound = found >= 0 && !Tokens.outdated(found) && Tokens.endpoint(found) == place;
+        if (bound || Answer.ofStatus(response.status()) == Answer.GATEWAY_FAILURE) {
+            return null;
+        }
+        if (affinity.config().noCache()) {
+            response.add(CACHE_CONTROL, "private");
+            response.adoptAdded();
+        }
+        countGiven();
+        return affinity.binding(place, overTls);
+    }
 
-/** An empty value, which deletes the cookie, stays empty. Later cookies move too, so that all keep their order. */
-private void editApplicationCookie(ResponseHead response, int place) {
-CookieConfig.Mode mode = affinity.config().mode();
-boolean edited = false;
-for (int field = 0, count = response.fieldCount(); field < count && mode != CookieConfig.Mode.PASSIVE; field++) {
-long part = HeadPart.givenCookie(response, field, affinity.name());
-if (part != HeadPart.MISSING) {
-String line = response.value(field);
-int from = HeadPart.start(part) - response.valueStart(field);
-int to = HeadPart.end(part) - response.valueStart(field);
-String rest = mode == CookieConfig.Mode.PREFIX ? "~" + line.substring(from) : line.substring(to);
-response.replace(field, SET_COOKIE, line.substring(0, from) + new String(affinity.value(place), StandardCharsets.US_ASCII) + rest);
-edited = true;
-} else if (edited && !response.dropped(field) && SET_COOKIE.matches(response, field)) { response.replace(field, SET_COOKIE, response.value(field)); } }
-if (edited) {
-// The cache would take an added cookie for the proxy's own, and store the response without it.
-response.adoptAdded(); countGiven(); } }
+    /** An empty value, which deletes the cookie, stays empty. Later cookies move too, so that all keep their order. */
+    private void editApplicationCookie(ResponseHead response, int place) {
+        CookieConfig.Mode mode = affinity.config().mode();
+        boolean edited = false;
+        for (int field = 0, count = response.fieldCount();
+                field < count && mode != CookieConfig.Mode.PASSIVE;
+                field++) {
+            long part = HeadPart.givenCookie(response, field, affinity.name());
+            if (part != HeadPart.MISSING) {
+                String line = response.value(field);
+                int from = HeadPart.start(part) - response.valueStart(field);
+                int to = HeadPart.end(part) - response.valueStart(field);
+                String rest = mode == CookieConfig.Mode.PREFIX ? "~" + line.substring(from) : line.substring(to);
+                response.replace(
+                        field,
+                        SET_COOKIE,
+                        line.substring(0, from) + new String(affinity.value(place), StandardCharsets.US_ASCII) + rest);
+                edited = true;
+            } else if (edited && !response.dropped(field) && SET_COOKIE.matches(response, field)) {
+                response.replace(field, SET_COOKIE, response.value(field));
+            }
+        }
+        if (edited) {
+            // The cache would take an added cookie for the proxy's own, and store the response without it.
+            response.adoptAdded();
+            countGiven();
+        }
+    }
 
-private void countGiven() { pool.counters().affinity().given().increment(); outcome = outcome == null ? AffinityOutcome.GIVEN : outcome; }
+    private void countGiven() {
+        pool.counters().affinity().given().increment();
+        outcome = outcome == null ? AffinityOutcome.GIVEN : outcome;
+    }
 
-boolean recognized() {
+    boolean recognized() {
         return found >= 0;
     }
 

@@ -117,6 +117,11 @@ public enum FieldName {
         return reach == HOP_BY_HOP;
     }
 
+    /** Whether a request header of this name is the client's, and never one that the proxy generates. */
+    public boolean isFromClient() {
+        return reach == END_TO_END || this == HOST;
+    }
+
     /** Whether the field holds credentials or challenges. */
     boolean authenticates() {
         return this == AUTHORIZATION

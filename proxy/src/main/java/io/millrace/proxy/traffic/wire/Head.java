@@ -355,13 +355,22 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     }
 
     /** Makes the headers that were added so far count as {@link #received}. */
-public final void adoptAdded() { addedFields = 0; }
+    public final void adoptAdded() {
+        addedFields = 0;
+    }
 
-/** Gives a header a new value and moves it to the end; an empty value drops it. */
-public final void replace(int index, HeaderName name, String value) { drop(index);
-if (!value.isEmpty()) { add(name, value); if (neverIndexed(index)) { markNeverIndexed(fieldCount - 1); } } }
+    /** Gives a header a new value and moves it to the end; an empty value drops it. */
+    public final void replace(int index, HeaderName name, String value) {
+        drop(index);
+        if (!value.isEmpty()) {
+            add(name, value);
+            if (neverIndexed(index)) {
+                markNeverIndexed(fieldCount - 1);
+            }
+        }
+    }
 
-/** Leaves a header out when the head is forwarded. */
+    /** Leaves a header out when the head is forwarded. */
     public final void drop(int index) {
         dropped[index] = true;
     }

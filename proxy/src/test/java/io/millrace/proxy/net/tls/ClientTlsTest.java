@@ -56,7 +56,8 @@ class ClientTlsTest {
 
     private ClientTls load(boolean verify, String serverName, CertificateFiles shown, Provider provider) {
         Loading loading = new Loading();
-        PoolTlsConfig config = new PoolTlsConfig(verify, true, ca, serverName, shown, TlsProfile.INTERMEDIATE, List.of());
+        PoolTlsConfig config =
+                new PoolTlsConfig(verify, true, ca, serverName, shown, TlsProfile.INTERMEDIATE, List.of());
         ClientTls tls = ClientTls.loadOrNull(new ClientTls.Plan(config, HTTP, Set.of(), provider), loading);
         assertThat(loading.problems()).isEmpty();
         return tls;

@@ -85,11 +85,15 @@ final class AccessPolicies {
             model.out()
                     .refusedGuard(
                             table,
-                            "each node would count alone; set up a cluster, and add scope: cluster to the rate-limit");
+                            "each node would count alone; set up a cluster, and replace the rate-limit's group by scope: cluster");
         }
         long millis = Math.max(1, Words.time(period.group(1)).toMillis());
         String time = millis % 1000 != 0 ? millis + "ms" : millis == 1000 ? "s" : millis / 1000 + "s";
         List<String> values = List.of(allowed + "/" + time, kind, key.argument());
+        if (!model.isOnlyRate(owner, allowed)) {
+            throw new Untranslatable(
+                    "different limits that share a stick table would each count alone; give each a table");
+        }
         return Condition.of(Criterion.of(Subject.OVER_RATE, owner.name(), Comparison.EQUALS, values));
     }
 
@@ -136,7 +140,11 @@ final class AccessPolicies {
         } else {
             List<String> values = test.values();
             Object by = key(values.get(1), values.get(2));
-            policies.put(key, new SharedTables.Limit(test.name(), by, values.get(0)));
+            policies.put(
+                    key,
+                    Mapping.of("by", by.equals("source") ? null : by)
+                            .put("rate", values.get(0))
+                            .put("group", new UniqueNames().take(test.name())));
             out.differs(line, "requests above the rate get 429 and are not counted");
         }
     }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class AclTranslator {
 
+    /** The converters that take the port off a host. */
+    static final String WITHOUT_PORT = "host_only|(field|word)\\(1,['\"]?:['\"]?\\)|regsub\\(:[^,]*,,?\\)";
+
     private static final Pattern WITH_METHOD = Pattern.compile("(.*)_(beg|end|sub|reg|dir|dom)");
 
     /** Requests with these headers twice get 400. */
@@ -109,6 +112,19 @@ final class AclTranslator {
             sample = new SampleExpression(derived.group(1), sample.argument(), sample.converters());
         }
         AclPatterns patterns = AclPatterns.parse(method, Words.from(words, 1), line, model);
+        if (rule.isOnResponse() && HeaderRules.handles(rule)) {
+            if (sample.fetch().matches("path|url|base")) {
+                model.out()
+                        .differs(rule.line(), "as in HAProxy, a test of the URL never holds in a rule for responses");
+                return Condition.FALSE;
+            }
+            if (sample.fetch().matches("res\\.f?hdr")
+                    && patterns.method().equals("found")
+                    && !sample.argument().isEmpty()
+                    && sample.argument().equalsIgnoreCase(HeaderRules.needsHeader(rule))) {
+                return Condition.TRUE;
+            }
+        }
         if (rule.isOnResponse() && sample.fetch().matches("path|url.*|base|f?hdr.*|cook.*")) {
             throw new Untranslatable("it tests a header or the URL in a response; put the edit on the route instead");
         }
@@ -138,8 +154,7 @@ final class AclTranslator {
             if (converter.equals("lower") || converter.equals("upper")) {
                 patterns = patterns.afterCaseChange(
                         converter.equals("lower") ? Words::lower : text -> text.toUpperCase(Locale.ROOT));
-            } else if (converter.matches("host_only|(field|word)\\(1,['\"]?:['\"]?\\)|regsub\\(:[^,]*,,?\\)")
-                    && sample.argument().equalsIgnoreCase("host")) {
+            } else if (converter.matches(WITHOUT_PORT) && sample.argument().equalsIgnoreCase("host")) {
                 fetch = "host name";
             } else if (converter.equals("not") && patterns.values().isEmpty()) {
                 inverted = !inverted;
@@ -238,7 +253,7 @@ final class AclTranslator {
         return switch (fetch) {
             case "proto_http" -> Condition.TRUE;
             case "method", "capture.req.method" -> {
-                approximate(false, "a method that is not in upper case gets 400");
+                model.out().alwaysDiffers(rule.line());
                 yield listed(Subject.METHOD, Comparison.EQUALS, patterns, name -> {
                     if (!patterns.method().equals("str") || !name.matches("[A-Za-z][\\w-]{0,63}")) {
                         throw new Untranslatable("methods can only be compared by name; list them");

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,27 +19,12 @@ final class FormatText {
 
     private static final Pattern REFERENCE = Pattern.compile("%%|%(\\{[^}]*})?(?:\\[([^]]*)]|([A-Za-z]+))");
 
-    private static final Map<String, String> ALIASES = Map.of(
-            "ci",
-            "src",
-            "cp",
-            "src_port",
-            "fp",
-            "dst_port",
-            "HM",
-            "method",
-            "HU",
-            "url",
-            "HP",
-            "path",
-            "ID",
-            "uuid",
-            "sslv",
-            "ssl_fc_protocol",
-            "sslc",
-            "ssl_fc_cipher",
-            "s",
-            "srv_name");
+    private static final Map<String, String> ALIASES = Stream.of(
+                    "ci=src cp=src_port fp=dst_port HM=method HU=url HP=path HPO=path ID=uuid",
+                    "sslv=ssl_fc_protocol sslc=ssl_fc_cipher s=srv_name b=be_name f=fe_name Tr=res.timer.hdr")
+            .flatMap(line -> Words.setOf(line).stream())
+            .map(pair -> pair.split("=", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
 
     private final HaproxyModel model;
     private final BindContext bind;
@@ -108,6 +95,12 @@ final class FormatText {
             if (sample.fetch().equals("ssl_fc") && choice.matches()) {
                 return choice.group(bind.tls() ? 1 : 2);
             }
+            if (sample.fetch().matches("f?hdr")
+                    && argument.equalsIgnoreCase("host")
+                    && sample.converters().stream().allMatch(each -> each.matches(AclTranslator.WITHOUT_PORT))
+                    && header(argument, state).equals(HOST_HEADER)) {
+                return "%{host}";
+            }
             throw SampleExpression.unknownConverter(sample.converters().get(0));
         }
         if (state.rewrite != null && sample.fetch().matches("path|pathq|url")) {
@@ -138,6 +131,8 @@ final class FormatText {
             default -> {
                 if (sample.fetch().equals("ssl_c_s_dn") && argument.equalsIgnoreCase("cn")) {
                     yield "%{client_name}";
+                } else if (sample.fetch().equals("res.timer.hdr") && rule.isOnResponse()) {
+                    yield "%{response_ms}";
                 } else if (sample.fetch().equals("srv_name") && rule.isOnResponse()) {
                     model.out().differs(rule.line(), "the endpoint's address is sent in place of the server's name");
                     yield "%{endpoint}";

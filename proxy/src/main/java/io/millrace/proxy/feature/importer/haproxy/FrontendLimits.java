@@ -1,10 +1,15 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The limits and timeouts that a frontend and the global section set for clients. */
 @NullMarked
@@ -39,12 +44,39 @@ final class FrontendLimits {
         Mapping timeouts = Mapping.of("request-head", model.timeout(frontend, "http-request", "client"))
                 .put("client-idle", model.timeout(frontend, "http-keep-alive", "http-request", "client"));
         keys.put("timeouts", timeouts.isEmpty() ? null : timeouts);
-        Duration request = model.timeout(frontend, "http-request");
-        // With this option, the body must fill HAProxy's buffer within the timeout.
-        if (request != null && frontend.has("option http-buffer-request")) {
+        Duration request = bodyTimeout();
+        if (request != null) {
             timeouts.put("request-body", request);
             keys.child("limits").put("min-body-rate", Math.max(1, DEFAULT_BYTES * 1000L / request.toMillis()));
         }
+    }
+
+    /** The shortest time in which a body must fill HAProxy's buffer, here or in a backend; null for no limit. */
+    private @Nullable Duration bodyTimeout() {
+        List<ProxySection> sections = new ArrayList<>(List.of(frontend));
+        model.backends().values().stream()
+                .filter(backend -> frontend.matching("(use|default)_backend").stream()
+                        .anyMatch(line -> line.arg(0).equals(backend.name())
+                                || line.arg(0).contains("%")))
+                .forEach(sections::add);
+        List<Duration> times = new ArrayList<>();
+        for (ProxySection section : sections) {
+            Duration request = model.timeout(section.has("timeout http-request") ? section : frontend, "http-request");
+            if (request != null && section.has("option http-buffer-request")) {
+                times.add(request);
+            }
+            for (Directive line : section.all("http-request wait-for-body")) {
+                model.guard(
+                        line,
+                        () -> times.add(Words.between(
+                                Duration.ofMillis(100),
+                                Words.time(String.valueOf(Words.after(line.args(), "time"))),
+                                Words.DAY)));
+                model.out()
+                        .differs(line, "its time limits slow bodies on the whole listener; see limits.min-body-rate");
+            }
+        }
+        return times.stream().min(Comparator.naturalOrder()).orElse(null);
     }
 
     private void sizes(Mapping keys) {
@@ -76,7 +108,7 @@ final class FrontendLimits {
         });
     }
 
-    /** Keeps several listeners within their frontend's one maxconn, or refuses it. */
+    /** Keeps several listeners within their frontend's one maxconn. */
     void share(Collection<Mapping> listeners) {
         model.setting(frontend, "maxconn", line -> {
             Mapping root = model.out().root();
@@ -92,8 +124,13 @@ final class FrontendLimits {
                     == 1) {
                 root.child("limits").put("connections", limit);
             } else {
-                throw new Untranslatable(
-                        "each listener of a frontend would count alone; divide max-connections between them");
+                List<Mapping> serving =
+                        listeners.stream().filter(ListenerRouting::serves).toList();
+                serving.forEach(keys -> lower(keys, "max-connections", Math.max(1, limit / serving.size())));
+                model.out()
+                        .needsAction(
+                                line,
+                                "the frontend's listeners got equal shares of it; adjust max-connections to their traffic");
             }
         });
     }

@@ -23,7 +23,7 @@ final class FrontendTranslator {
     private final HaproxyModel model;
     private final Translation out;
     private final PoolTranslator pools;
-    private final SharedTables tables;
+
     private final ProxySection frontend;
     private final boolean http;
 
@@ -33,8 +33,7 @@ final class FrontendTranslator {
     private final Map<BindContext, Mapping> routing = new HashMap<>();
     private final Map<HaproxyAddress, Directive> ipv6Only = new HashMap<>();
 
-    FrontendTranslator(ProxySection frontend, HaproxyModel model, PoolTranslator pools, SharedTables tables) {
-        this.tables = tables;
+    FrontendTranslator(ProxySection frontend, HaproxyModel model, PoolTranslator pools) {
         this.model = model;
         this.out = model.out();
         this.pools = pools;
@@ -53,6 +52,9 @@ final class FrontendTranslator {
             out.differs(header, "it has no bind line, so it gets no listener");
         }
         frontend.all("bind").forEach(line -> model.guard(line, () -> bind(line, line.args())));
+        if (listeners.size() > 1) {
+            new FrontendLimits(frontend, model).share(listeners.keySet());
+        }
         listeners.forEach((keys, addresses) -> {
             // In Millrace, the IPv6 wildcard takes IPv4 clients too.
             List<String> texts = addresses.stream()
@@ -74,12 +76,10 @@ final class FrontendTranslator {
                         .put(
                                 "bind",
                                 Mapping.oneOrList(texts.subList(from, Math.min(texts.size(), from + MAX_ADDRESSES))))
-                        .putAll(tables.write(keys, header));
+                        .putAll(keys);
             }
         });
-        if (listeners.size() > 1) {
-            new FrontendLimits(frontend, model).share(listeners.keySet());
-        }
+
         if (http && !listeners.isEmpty()) {
             out.alwaysDiffers(header);
         }
@@ -158,6 +158,10 @@ final class FrontendTranslator {
         new FrontendLimits(frontend, model).write(keys, http);
         if (http) {
             keys.put("strict-host", true);
+            Mapping pages = new ErrorFiles(model).pages(frontend);
+            if (!pages.isEmpty()) {
+                keys.put("error-pages", pages);
+            }
             String names = frontend.value("option http-restrict-req-hdr-names");
             keys.put("underscore-names", names.equals("delete") ? null : names.equals("reject") ? "refuse" : "allow");
             for (Directive line :

@@ -48,12 +48,12 @@ public final class HaproxyDialect implements Dialect {
         StatsPages.translate(
                 proxies.stream().filter(proxy -> !proxy.has("disabled")).toList(), out);
         PoolTranslator pools = new PoolTranslator(model);
-        SharedTables tables = new SharedTables(out);
+
         for (ProxySection frontend : model.frontends()) {
             if (frontend.has("disabled")) {
                 out.differs(frontend.header(), "left out, because it is disabled");
             } else if (!StatsPages.isAll(frontend)) {
-                new FrontendTranslator(frontend, model, pools, tables).translate();
+                new FrontendTranslator(frontend, model, pools).translate();
             }
         }
         pools.finish();
@@ -67,7 +67,10 @@ public final class HaproxyDialect implements Dialect {
             case "ring", "log-profile", "traces" -> out.ignored(section);
             case "resolvers" -> resolvers(section, model);
             case "userlist" -> leaveOut(section, out, "users and passwords are not copied");
-            case "peers" -> leaveOut(section, out, "tables are not shared; see cluster");
+            case "peers" -> {
+                out.needsAction(section, "tables are not shared until the nodes form a cluster");
+                section.children().forEach(out::translated);
+            }
             case "mailers" -> leaveOut(section, out, "no mail is sent; see alarms");
             case "program" -> leaveOut(section, out, "Millrace starts no programs; run it as a service of its own");
             case "cache" -> {
@@ -77,7 +80,10 @@ public final class HaproxyDialect implements Dialect {
                                 .matches("total-max-size|max-(object-size|age|secondary-entries)|process-vary"))
                         .forEach(out::translated);
             }
-            case "http-errors" -> leaveOut(section, out, "name files with only the body in error-pages");
+            case "http-errors" -> {
+                out.translated(section);
+                section.children("errorfile").forEach(out::translated);
+            }
             default ->
                 out.refused(section, "Millrace has no equivalent of this section; keep a program that does its job");
         }

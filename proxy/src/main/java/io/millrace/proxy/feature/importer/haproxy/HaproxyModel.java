@@ -37,6 +37,7 @@ final class HaproxyModel {
     private final Map<String, ProxySection> backends = new LinkedHashMap<>();
     private final Map<String, Directive> others = new HashMap<>();
     private final Map<Path, Optional<SourceFile>> files = new HashMap<>();
+    private final Map<ProxySection, Integer> rates = new HashMap<>();
     private final boolean httpFragment;
 
     HaproxyModel(List<Directive> sections, Map<String, String> environment, Translation out) {
@@ -97,7 +98,7 @@ final class HaproxyModel {
             if (!unset.find()
                     || KeywordOutcomes.isIgnored(line)
                     || KeywordOutcomes.isDropped(line)
-                    || line.name().matches("log|stats (auth|admin)|(pre)?setenv")) {
+                    || line.name().matches("log|error.*|stats (auth|admin)|(pre)?setenv")) {
                 usable.add(line);
             } else if (line.name().matches(MAY_HAVE_UNSET)) {
                 out.needsAction(line, "the variable " + unset.group(1) + " has no value now; set it for Millrace");
@@ -157,6 +158,11 @@ final class HaproxyModel {
                 .filter(proxy -> proxy.name().equals(name) && proxy.has("stick-table"))
                 .findFirst()
                 .orElse(own);
+    }
+
+    /** Whether all rules so far compare the table's request rate with this number. */
+    boolean isOnlyRate(ProxySection table, int requests) {
+        return rates.computeIfAbsent(table, first -> requests) == requests;
     }
 
     /** Whether a rule takes the client's address from the X-Forwarded-For of some proxies. */

@@ -1,9 +1,8 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.value.EditableHeaders;
-import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -16,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class HeaderRules {
 
-    static final String ACTIONS = "(set|add|del|replace)-header|r(eq|sp)(add|i?del)";
-
     private static final int MAX_VALUE = 8192;
     private static final Pattern OLD_DELETION = Pattern.compile("\\^([\\w-]+)(:? ?)(?:\\.\\*\\$?)?(:.*)?");
-    private static final Pattern COOKIE_FLAGS =
-            Pattern.compile("(?i)\\\\1(; ?(secure|httponly|samesite=(strict|lax|none))){1,8};?");
+
+    /** The expression of a reqrep or rsprep for one header: parentheses, the name, and the part for the value. */
+    private static final Pattern OLD_REPLACEMENT =
+            Pattern.compile("\\^?(\\(?)\\^?([\\w-]+)(\\)?):(\\)?)(?:(?: |\\\\s)[*+?]?)?(.*)");
 
     private final ProxyRule rule;
     private final FormatText format;
@@ -31,6 +30,24 @@ final class HeaderRules {
         this.rule = rule;
         this.format = format;
         this.out = out;
+    }
+
+    static boolean handles(ProxyRule rule) {
+        return rule.action().matches("(set|add|del|replace)-header|replace-value|r(eq|sp)(add|i?del)|rspi?rep")
+                || (rule.action().matches("reqi?rep")
+                        && OLD_REPLACEMENT.matcher(rule.arg(0)).matches());
+    }
+
+    /** The header that a rule changes only if it is there; otherwise "". */
+    static String needsHeader(ProxyRule rule) {
+        Matcher old = OLD_REPLACEMENT.matcher(rule.arg(0));
+        if (rule.action().matches("rspi?(rep|del)") && old.matches()) {
+            return old.group(2);
+        }
+        return rule.action().matches("replace-(header|value)|del-header")
+                        && !rule.args().contains("-m")
+                ? rule.arg(0)
+                : "";
     }
 
     /** Changes the state. {@code statuses} limits an edit of responses. */
@@ -47,50 +64,96 @@ final class HeaderRules {
             case "add-header" -> edit(state, statuses, rule.arg(0), false, format.template(rule.arg(1), state));
             case "del-header" -> {
                 String method = Objects.requireNonNullElse(Words.after(rule.args(), "-m"), "str");
-                if (!method.matches("str|beg")) {
-                    throw Untranslatable.keyword("matching method", method);
+                switch (method) {
+                    case "str", "beg" ->
+                        edit(state, statuses, rule.arg(0) + (method.equals("beg") ? "*" : ""), true, null);
+                    case "end", "sub" ->
+                        byPattern(
+                                state,
+                                statuses,
+                                null,
+                                Words.quoted(rule.arg(0)) + (method.equals("end") ? "$" : ""),
+                                "");
+                    case "reg" -> byPattern(state, statuses, null, rule.arg(0), "");
+                    default -> throw Untranslatable.keyword("matching method", method);
                 }
-                edit(state, statuses, rule.arg(0) + (method.equals("beg") ? "*" : ""), true, null);
             }
             case "reqadd", "rspadd" -> {
                 String[] parts = (rule.arg(0) + (rule.arg(0).contains(":") ? "" : ":")).split(":", 2);
                 edit(state, statuses, parts[0], false, Words.literal(parts[1].strip()));
             }
-            case "replace-header" -> replace(state, statuses);
-            default -> {
-                Matcher name = OLD_DELETION.matcher(rule.arg(0));
-                if (!name.matches() || (name.group(3) != null && !name.group(3).matches(": ?(\\.\\*)?"))) {
-                    throw new Untranslatable("headers are removed only by name or prefix; list them under remove");
-                }
-                edit(state, statuses, name.group(1) + (name.group(2).isEmpty() ? "*" : ""), true, null);
-            }
+            case "replace-header", "replace-value" ->
+                replace(state, statuses, rule.arg(0), rule.arg(1), format.template(rule.arg(2), state));
+            case "reqrep", "reqirep", "rsprep", "rspirep" -> replaceLine(state, statuses);
+            default -> deleteLine(state, statuses);
         }
     }
 
-    /** Knows two uses: flags for all cookies, and a constant Host. */
-    private void replace(RuleState state, List<String> statuses) {
-        boolean whole = rule.arg(1).matches("\\^?\\(?\\^?\\.[*+]\\$?\\)?\\$?");
-        String value = rule.arg(2);
-        if (whole && !rule.isOnResponse() && rule.arg(0).equalsIgnoreCase("Host") && !value.contains("\\")) {
-            edit(state, statuses, "Host", true, format.template(value, state));
-        } else if (whole
-                && rule.isOnResponse()
-                && statuses.isEmpty()
-                && rule.arg(0).equalsIgnoreCase("Set-Cookie")
-                && COOKIE_FLAGS.matcher(value).matches()) {
-            Mapping flags = new Mapping().putAll(state.policies.child("response-cookies"));
-            for (String flag : Words.from(List.of(Words.lower(value).split("; ?", -1)), 1)) {
-                if (flag.startsWith("samesite=")) {
-                    flags.put("same-site", flag.substring("samesite=".length()));
-                } else if (!flag.isEmpty()) {
-                    flags.put(flag.equals("secure") ? "secure" : "http-only", true);
-                }
-            }
-            state.policies.put("response-cookies", flags);
+    private void deleteLine(RuleState state, List<String> statuses) {
+        Matcher name = OLD_DELETION.matcher(rule.arg(0));
+        Matcher names = Pattern.compile("(\\^?[\\w-]*(?:\\([\\w|-]+\\))?)(:? ?)(?:\\.\\*\\$?)?")
+                .matcher(rule.arg(0));
+        if (name.matches() && (name.group(3) == null || name.group(3).matches(": ?(\\.\\*)?"))) {
+            edit(state, statuses, name.group(1) + (name.group(2).isEmpty() ? "*" : ""), true, null);
+        } else if (names.matches()) {
+            byPattern(state, statuses, null, names.group(1) + (names.group(2).isEmpty() ? "" : "$"), "");
         } else {
-            throw new Untranslatable(
-                    "headers cannot be edited by pattern; see set, rewrite.responses and response-cookies");
+            throw new Untranslatable("it tests more than the header's name; see remove-regex and replace");
         }
+    }
+
+    /** The name is left out of both the expression and the replacement, where a group may stand for it. */
+    private void replaceLine(RuleState state, List<String> statuses) {
+        Matcher line = OLD_REPLACEMENT.matcher(rule.arg(0));
+        String name = line.matches() ? line.group(2) : "";
+        String value = rule.arg(1);
+        if (!name.isEmpty() && Words.lower(value).startsWith(Words.lower(name) + ":")) {
+            value = value.substring(name.length() + 1).strip();
+        } else if (!name.isEmpty() && !line.group(1).isEmpty() && value.startsWith("\\1")) {
+            value = line.group(3).isEmpty() ? value : value.replaceFirst("^..:", "");
+        } else {
+            throw new Untranslatable("only the value of a named header can be replaced; see response-headers");
+        }
+        String regex = "^" + line.group(1) + line.group(3) + line.group(4) + line.group(5);
+        replace(state, statuses, name, regex, Words.literal(value));
+    }
+
+    /** HAProxy replaces the whole value once the expression is found in it. */
+    private void replace(RuleState state, List<String> statuses, String name, String regex, String template) {
+        if (rule.action().equals("replace-value") && !name.matches("(?i)host|(content-)?location|origin|referer")) {
+            throw new Untranslatable("a rule replaces in a whole line, not in each item; use replace-header");
+        }
+        if (!rule.isOnResponse()
+                && name.equalsIgnoreCase("Host")
+                && regex.matches("[\\^(]*(\\.[*+])?[$)]*")
+                && !template.contains("\\")) {
+            edit(state, statuses, name, true, template);
+            return;
+        }
+        if (EditableHeaders.isFixed(AclTranslator.headerName(name))
+                || (!rule.isOnResponse() && !HeaderName.of(name).kind().isFromClient())) {
+            throw new Untranslatable("Millrace writes this header itself; set or remove it");
+        }
+        if (!template.matches("[ -~]{0,500}")) {
+            throw new Untranslatable("the replacement is long, not ASCII or has an unset variable; write it by hand");
+        }
+        String spanning = (rule.action().endsWith("irep") ? "(?i)" : "") + PathRewrite.spanning(regex);
+        byPattern(state, statuses, name, spanning, PathRewrite.withGroups(template, regex));
+    }
+
+    private void byPattern(RuleState state, List<String> statuses, @Nullable String name, String regex, String to) {
+        HeaderChanges.ByPattern edit = new HeaderChanges.ByPattern(name, Criterion.checkedRegex(regex), to);
+        if (rule.isOnResponse()) {
+            state.responseEdits.add(new RuleState.ResponseEdits(statuses, HeaderChanges.NONE.with(edit)));
+        } else if (edit.removes("upgrade") || edit.removes("connection")) {
+            throw preventsUpgrades();
+        } else {
+            state.headers = state.headers.with(edit);
+        }
+    }
+
+    private static Untranslatable preventsUpgrades() {
+        return new Untranslatable("it prevents WebSockets; to keep that, deny requests with an Upgrade header");
     }
 
     private void edit(RuleState state, List<String> statuses, String name, boolean removes, @Nullable String template) {
@@ -100,14 +163,12 @@ final class HeaderRules {
                 || (template != null && template.chars().anyMatch(character -> character < ' ' && character != '\t'))) {
             throw new Untranslatable("the header's name or value is not allowed here; correct or delete the rule");
         }
-        try {
-            EditableHeaders.nameOrPrefix(false).parse().value(name);
-        } catch (Refused hopByHop) {
+        if (EditableHeaders.isFixed(name)) {
             if (removes
                     && !rule.isOnResponse()
                     && name.matches("(?i)upgrade|connection")
                     && (template == null || !template.matches("(?i).*(upgrade|websocket|header.connection).*"))) {
-                throw new Untranslatable("it prevents WebSockets; to keep that, deny requests with an Upgrade header");
+                throw preventsUpgrades();
             }
             out.differs(rule.line(), "left out, because Millrace writes the framing and hop-by-hop headers itself");
             return;
@@ -122,14 +183,14 @@ final class HeaderRules {
             return;
         }
         if (!rule.ruleSet().equals("http-after-response")) {
-            out.differs(rule.line(), "also applies to Millrace's own errors on the route, such as 503");
+            out.alwaysDiffers(rule.line());
         }
         List<RuleState.ResponseEdits> edits = state.responseEdits;
         RuleState.ResponseEdits last = edits.isEmpty() ? null : edits.get(edits.size() - 1);
         // A second value needs a mapping of its own, so that it gets a line of its own.
         if (last != null
                 && last.statuses().equals(statuses)
-                && (removes || last.changes().of(name).values().isEmpty())) {
+                && (removes || last.changes().pending(name).values().isEmpty())) {
             edits.set(edits.size() - 1, new RuleState.ResponseEdits(statuses, change.apply(last.changes())));
         } else {
             edits.add(new RuleState.ResponseEdits(statuses, change.apply(HeaderChanges.NONE)));

@@ -47,7 +47,13 @@ final class HealthCheckTranslator {
         if (first != null) {
             translate(first, backend, false);
             for (ServerLine other : servers) {
-                if (SHARED_OPTIONS.stream()
+                if (!other.has("check")) {
+                    model.out()
+                            .needsAction(
+                                    other.line(),
+                                    pool,
+                                    "it gets the check of the other servers; make sure that it passes");
+                } else if (SHARED_OPTIONS.stream()
                         .anyMatch(name -> !Objects.equals(
                                 other.options().get(name), first.options().get(name)))) {
                     model.out().differs(other.line(), pool, "all endpoints have the check of the first checked server");
@@ -125,8 +131,15 @@ final class HealthCheckTranslator {
                                         ? new Mapping()
                                         : hello
                                                 ? Mapping.of("verify", false)
-                                                : PoolSettings.trust(server, "ca-file", model))
-                        .put("server-name", server.options().get("check-sni"));
+                                                : PoolSettings.trust(server, "ca-file", "check-sni", model))
+                        .put(
+                                "server-name",
+                                server.options()
+                                        .getOrDefault(
+                                                "check-sni",
+                                                inherited
+                                                        ? null
+                                                        : server.options().get("verifyhost")));
             }
             if (!inherits && pool.has("proxy-protocol") && (server.has("check-send-proxy") == check.has("port"))) {
                 check.put("proxy-protocol", server.has("check-send-proxy") ? pool.get("proxy-protocol") : "off");

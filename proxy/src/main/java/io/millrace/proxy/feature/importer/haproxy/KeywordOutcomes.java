@@ -29,7 +29,8 @@ final class KeywordOutcomes {
             option http-restrict-req-hdr-names, stats enable, stats uri, stats auth, stats admin,
             stats http-request, stats scope, http-reuse, option http-server-close, option http-tunnel, timeout client-hs,
             tune.bufsize, tune.http.maxhdr, tune.h2.max-concurrent-streams, tune.h2.fe.max-concurrent-streams,
-            tune.h2.fe.max-total-streams, tune.ssl.lifetime""");
+            tune.h2.fe.max-total-streams, tune.ssl.lifetime, option http-buffer-request,
+            errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error""");
 
     private static final Set<String> TUNING = names("""
             daemon, master-worker, chroot, user, group, uid, gid, pidfile, nbproc, nbthread, thread-groups,
@@ -60,7 +61,9 @@ final class KeywordOutcomes {
             h1-accept-payload-with-any-method, h1-do-not-close-on-insecure-transfer-encoding, log-steps, noktls,
             max-threads-per-group, cpu-affinity, shm-stats-file, shm-stats-file-max-objects, stats calculate-max-counters,
             anonkey, prealloc-fd, http-err-codes, http-fail-codes, max-session-srv-conns,
-            hash-preserve-affinity, option http-use-proxy-header, trace""");
+            hash-preserve-affinity, option http-use-proxy-header, trace, nosepoll,
+            option independant-streams, no insecure-fork-wanted, no insecure-setuid-wanted, thread-hard-limit,
+            force-cfg-parser-pause, stats show-version""");
 
     /** Settings of the process, and of parts that are left out as a whole. */
     private static final Pattern TUNING_FAMILIES = Pattern.compile("""
@@ -68,28 +71,23 @@ final class KeywordOutcomes {
             | tune\\.(buffers|comp|epoll|fd|idle-pool|listener|lua|memory|pattern|peers|quic|rcvbuf|ring|sched|sndbuf
                 |vars|zlib)\\..*
             | tune\\.(chksize|idletimer|maxaccept|maxpollevents|maxrewrite|pipesize|pool-(high|low)-fd-ratio|recv_enough
+                |fail-alloc|notsent-lowat\\..*|renice\\..*|max-rules-at-once|takeover-other-tg-connections|bufsize\\.small
                 |runqueue-depth|stick-counters|max-checks-per-thread|disable-fast-forward|.*zero-copy.*
                 |http\\.(cookielen|logurilen))
             | tune\\.h2\\.([fb]e\\.)?(header-table-size|initial-window-size|max-frame-size|rxbuf)
             | tune\\.ssl\\.(cachesize|capture-.*|default-dh-param|force-private-cache|(hard-)?maxrecord|keylog
                 |ssl-ctx-cache-size|ocsp-update\\..*)""", Pattern.COMMENTS);
 
+    private static final Pattern ALWAYS_DIFFERENT =
+            Pattern.compile("stats socket|timeout (client|server)-fin|ssl-security-level"
+                    + "|ssl-default-(server-options|(bind|server)-(ciphers|ciphersuites|curves|(client-)?sigalgs))");
+
     /** Each line has keywords, and what differs without them. */
     private static final Map<String, String> DROPPED = table("""
-            stats socket : there is no runtime socket; `millrace ctl` needs an admin section
             log-format, log-format-sd, error-log-format : the log has HAProxy's standard format; see access-log.format
             option dontlog-normal : every request is logged
-            errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error : Millrace's own errors have its own \
-            pages; to change one, name a file with only the body in error-pages
-            ssl-default-bind-ciphers, ssl-default-bind-ciphersuites, ssl-default-bind-curves, \
-            ssl-default-bind-sigalgs, \
-            ssl-default-server-ciphers, ssl-default-server-ciphersuites, ssl-default-server-curves, \
-            ssl-default-server-sigalgs, ssl-default-bind-client-sigalgs, ssl-default-server-client-sigalgs, \
-            ssl-default-server-options, ssl-security-level : TLS is 1.2 or 1.3, with forward secrecy and AEAD ciphers
             issuers-chain-path : each certificate file must hold its chain
             option httpclose, option forceclose : client connections are kept alive
-            timeout client-fin, timeout server-fin : a half-closed connection has the usual idle timeout
-            option http-buffer-request : request bodies are streamed; limits.min-body-rate ends slow ones
             option accept-invalid-http-request, option accept-invalid-http-response, \
             option accept-unsafe-violations-in-http-request, option accept-unsafe-violations-in-http-response \
             : malformed messages are refused
@@ -99,8 +97,7 @@ final class KeywordOutcomes {
             option originalto : X-Original-To is not sent
             option forwarded : backends get X-Forwarded-* headers instead of Forwarded
             option persist, force-persist, ignore-persist : a sticky client keeps its endpoint while that is available
-            retry-on : a failed connect is always retried, and a sent request at most if it is idempotent and its \
-            connection is lost; see retries.statuses
+            retry-on : a failed connect is always retried, and a sent request only if it is idempotent; see retries.methods
             compression algo, compression algo-res : responses of 256 bytes or more are compressed, and only with gzip
             compression offload : backends still get Accept-Encoding, and may compress
             compression minsize-res : responses are compressed from 256 bytes; see compression.min-size
@@ -118,7 +115,8 @@ final class KeywordOutcomes {
     }
 
     static boolean isDropped(Directive line) {
-        return DROPPED.containsKey(line.name());
+        return DROPPED.containsKey(line.name())
+                || ALWAYS_DIFFERENT.matcher(line.name()).matches();
     }
 
     /** For a line of a global, defaults, frontend, backend or listen section. */
@@ -128,6 +126,10 @@ final class KeywordOutcomes {
         String guard = lostGuard(line);
         if (guard != null) {
             out.refusedGuard(line, guard);
+        } else if (difference != null && name.matches("monitor fail|email-alert|issuers-chain-path|persist")) {
+            out.needsAction(line, difference);
+        } else if (ALWAYS_DIFFERENT.matcher(name).matches()) {
+            out.alwaysDiffers(line);
         } else if (difference != null) {
             out.differs(line, difference);
         } else if (isIgnored(line)) {

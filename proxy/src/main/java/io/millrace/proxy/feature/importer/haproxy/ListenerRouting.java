@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 final class ListenerRouting {
 
     /** Policies that local responses do without. */
-    private static final List<String> FOR_POOLS = List.of("request-headers", "compression", "cache");
+    private static final List<String> FOR_POOLS = List.of("request-headers", "compression", "cache", "buffering");
 
     private final HaproxyModel model;
     private final BindContext bind;
@@ -130,15 +130,9 @@ final class ListenerRouting {
                 model.out().alwaysDiffers(header);
             }
         }
-        if (routes.stream()
-                .anyMatch(route -> route.refuses()
-                        || Stream.of("redirect", "auth", "rate-limit").anyMatch(route.body()::has))) {
-            model.out().alwaysDiffers(header);
-        }
         NamedCache.write(routes);
-        SharedTables.moveToListener(routes, keys);
         // The listener's auth would run before a route's limit, which would then not count wrong passwords.
-        if (routes.stream().noneMatch(route -> route.body().get("rate-limit") instanceof SharedTables.Limit)) {
+        if (routes.stream().noneMatch(route -> route.body().has("rate-limit"))) {
             moveToListener("auth", routes);
         }
         moveToListener("response-headers", routes);
@@ -157,10 +151,11 @@ final class ListenerRouting {
     }
 
     private void writeRoutes(List<DraftRoute> routes) {
-        // A listener's timeouts are not those of a route.
+        // A listener's timeouts and error pages are not those of a route.
         if (routes.size() == 1
                 && routes.get(0).match().isEmpty()
-                && !routes.get(0).body().has("timeouts")) {
+                && !routes.get(0).body().has("timeouts")
+                && !routes.get(0).body().has("error-pages")) {
             keys.putAll(routes.get(0).body());
         } else if (!routes.isEmpty()) {
             keys.put("route-order", DraftRoute.needOrder(routes) ? "file" : null);

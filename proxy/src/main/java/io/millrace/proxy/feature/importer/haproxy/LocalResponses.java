@@ -1,7 +1,9 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.config.value.UrlParts;
+import io.millrace.proxy.config.value.WholeResponse;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.util.HashMap;
@@ -9,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class LocalResponses {
 
     private static final int MAX_BODY = 65_536;
-    private static final Pattern ERROR_FILE =
-            Pattern.compile("(?s)HTTP/1\\.[01] ([2-5][0-9]{2})[^\n]*\n(.*?\n)??\n(.*)");
 
     private final HaproxyModel model;
 
@@ -32,42 +30,44 @@ final class LocalResponses {
         return Mapping.of("respond", Mapping.of("status", status));
     }
 
-    /** An error, with the section's page for it unless that is one of those that come with HAProxy. */
-    Mapping error(ProxySection section, int status) {
-        Mapping action = status(status);
-        for (Directive line : section.all("errorfile")) {
-            if (line.arg(0).equals(String.valueOf(status)) && !line.arg(1).matches(".*/errors/[0-9]{3}\\.http")) {
-                try {
-                    action = fromErrorFile(line, line.arg(1));
-                } catch (Untranslatable unreadable) {
-                    // The line's own difference says that its page is not used.
-                    action = status(status);
-                }
+    /** The 503 of a section without servers. An errorfile with another status is a way to serve a fixed file. */
+    Mapping unavailable(ProxySection section) {
+        Mapping action = status(503);
+        if (new ErrorFiles(model).pages(section).get("503") instanceof String file) {
+            String text = String.valueOf(model.text(section.header(), file));
+            if (parse(text).status() < 500 && fitsRespond(text)) {
+                model.guard(section.header(), () -> action.putAll(fromErrorFile(text)));
             }
         }
         return action;
     }
 
-    private Mapping fromErrorFile(Directive line, String name) {
-        Matcher file = ERROR_FILE.matcher(text(line, name));
-        if (!file.matches()) {
-            throw new Untranslatable("its file is not an HTTP response; write the response under respond");
+    static WholeResponse parse(String text) {
+        try {
+            WholeResponse response = WholeResponse.parse(text);
+            if (response == null) {
+                throw new Untranslatable("its file has no status line; name it in error-pages");
+            }
+            return response;
+        } catch (IllegalArgumentException invalid) {
+            throw new Untranslatable(invalid.getMessage() + "; correct the page");
         }
-        Mapping respond = Mapping.of("status", Integer.parseInt(file.group(1)));
-        for (String header :
-                Objects.requireNonNullElse(file.group(2), "").lines().toList()) {
-            String[] parts = (header + ":").split(":", 2);
-            header(
-                    respond,
-                    parts[0],
-                    Words.literal(parts[1].replaceFirst(":$", "").strip()));
-        }
-        return Mapping.of("respond", respond.put("body", Words.literal(file.group(3))));
     }
 
-    private String text(Directive line, String name) {
+    private static Mapping fromErrorFile(String text) {
+        WholeResponse file = parse(text);
+        Mapping respond = Mapping.of("status", file.status());
+        file.headers().forEach(line -> header(respond, line.getKey(), Words.literal(line.getValue())));
+        return Mapping.of("respond", respond.put("body", Words.literal(text.substring(file.bodyStart()))));
+    }
+
+    private static boolean fitsRespond(String text) {
+        return text.length() <= MAX_BODY / 2 && !text.contains("\ufffd");
+    }
+
+    String text(Directive line, String name) {
         String text = model.text(line, name);
-        if (text == null || text.length() > MAX_BODY / 2 || text.contains("\ufffd")) {
+        if (text == null || !fitsRespond(text)) {
             throw new Untranslatable("its file is unreadable, large or not text; serve it with static or error-pages");
         }
         return text;
@@ -89,7 +89,7 @@ final class LocalResponses {
                 case "hdr" -> header(respond, value, template.apply(rule.arg(++i + 1)));
                 case "default-errorfiles" -> i--;
                 case "errorfile" -> {
-                    return fromErrorFile(rule.line(), value);
+                    return fromErrorFile(text(rule.line(), value));
                 }
                 default -> throw Untranslatable.keyword("option", rule.arg(i));
             }
@@ -97,14 +97,13 @@ final class LocalResponses {
         if (status < 200 || status > 599 || String.valueOf(respond.get("body")).indexOf(HaproxyLexer.UNSET) >= 0) {
             throw new Untranslatable("respond needs a status of 200..599 and a body without env(); correct it");
         }
-        boolean bare = respond.entries().size() == 1 && !rule.action().equals("return");
-        return bare ? error(rule.section(), status) : Mapping.of("respond", respond.put("status", status));
+        return Mapping.of("respond", respond.put("status", status));
     }
 
     private static void header(Mapping respond, String name, String value) {
         if (name.equalsIgnoreCase("Content-Type")) {
             respond.put("content-type", value);
-        } else if (!name.matches("(?i)connection|content-length|transfer-encoding|keep-alive")) {
+        } else if (!EditableHeaders.isFixed(name)) {
             Mapping headers = respond.child("headers");
             Object earlier = headers.get(AclTranslator.headerName(name));
             headers.put(name, (earlier == null ? "" : earlier + ", ") + Words.expandable(value));

@@ -1,7 +1,9 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>A route is cached only if its requests pass both a cache-use and a cache-store rule of one cache.
  */
 @NullMarked
-record NamedCache(String name) {
+record NamedCache(String name, Duration maxAge) {
 
     private static final String SHARED = "(?i)(?:[ ,]|public|immutable|(?:max-age|s-maxage)=[1-9][0-9]*+)++";
 
@@ -27,7 +29,7 @@ record NamedCache(String name) {
         state.usedCaches.add(rule.arg(0));
     }
 
-    static void store(ProxyRule rule, RuleState state) {
+    static void store(ProxyRule rule, RuleState state, HaproxyModel model) {
         if (!state.usedCaches.contains(rule.arg(0))) {
             return;
         }
@@ -35,7 +37,14 @@ record NamedCache(String name) {
             throw new Untranslatable(
                     "the cache does not see the earlier edits of its headers; let the backend send them");
         }
-        state.policies.put("cache", new NamedCache(rule.arg(0)));
+        int seconds = 60;
+        for (Directive line : model.section("cache", rule.arg(0)).children("max-age")) {
+            seconds = Words.number(line.arg(0).replaceFirst("s$", ""));
+        }
+        state.policies.put(
+                "cache",
+                new NamedCache(
+                        rule.arg(0), Words.between(Duration.ZERO, Duration.ofSeconds(seconds), Duration.ofDays(365))));
     }
 
     private static boolean restrictsSharing(HeaderChanges changes) {
@@ -46,11 +55,18 @@ record NamedCache(String name) {
                         .anyMatch(name -> !changes.of(name).values().isEmpty());
     }
 
-    /** Replaces the names by the policy. HAProxy serves no request with Authorization from its cache. */
+    /** Replaces the names by the policy. HAProxy serves nothing stale, and no request with Authorization. */
     static void write(List<DraftRoute> routes) {
         Mapping authorized = Mapping.of("headers", Mapping.of("Authorization", Mapping.of("present", true)));
-        routes.stream()
-                .filter(route -> route.body().has("cache"))
-                .forEach(route -> route.body().put("cache", Mapping.of("bypass", authorized)));
+        for (DraftRoute route : routes) {
+            if (route.body().get("cache") instanceof NamedCache cache) {
+                route.body()
+                        .put(
+                                "cache",
+                                Mapping.of("max-ttl", cache.maxAge)
+                                        .put("stale-if-error", Duration.ZERO)
+                                        .put("bypass", authorized));
+            }
+        }
     }
 }

@@ -106,16 +106,27 @@ sealed interface PathRewrite {
                 return new Prefix(from, replacement.substring(0, replacement.length() - 2));
             }
         }
+        return new Expression(spanning(regex), checkedPath(withGroups(replacement, regex)));
+    }
+
+    /** An expression with the same groups that matches all of a text in which {@code regex} is found. */
+    static String spanning(String regex) {
         String inner = regex.contains("|") ? "(?:" + regex + ")" : regex;
-        String spanning = (inner.startsWith("^") ? "" : "^.*?")
+        return Criterion.checkedRegex((inner.startsWith("^") ? "" : "^.*?")
                 + inner
-                + (inner.matches(".*(?<!\\\\)(\\$|\\.\\*\\)?)") ? "" : ".*");
-        if (replacement.contains("\\0")) {
+                + (!regex.contains("|") && inner.matches(".*(?<!\\\\)(\\$|\\.\\*\\)?)") ? "" : ".*"));
+    }
+
+    /** A replacement with Millrace's references to groups. One that the expression lacks is empty. */
+    static String withGroups(String replacement, String regex) {
+        if (replacement.contains("\\0") && !regex.matches("[\\^(]*\\.[*+][$)]*")) {
             throw new Untranslatable("\\0 has no equivalent here; put the expression into a group and use \\1");
         }
-        return new Expression(
-                Criterion.checkedRegex(spanning),
-                checkedPath(replacement.replace("$", "$$").replaceAll("\\\\([1-9])", "\\$$1")));
+        int groups =
+                com.google.re2j.Pattern.compile(Criterion.checkedRegex(regex)).groupCount();
+        return Pattern.compile("\\\\([0-9])")
+                .matcher(replacement.replace("$", "$$"))
+                .replaceAll(group -> Integer.parseInt(group.group(1)) > groups ? "" : "\\$$1");
     }
 
     static String checkedPath(String path) {

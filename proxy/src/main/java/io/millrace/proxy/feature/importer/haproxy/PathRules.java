@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PathRules {
 
-    static final String ACTIONS = "set-path|set-uri|replace-(path|pathq|uri)|reqi?rep";
+    static final String ACTIONS = "set-pathq?|set-uri|replace-(path|pathq|uri)|reqi?rep";
 
     /** The usual reqrep: a group for the method, a space, and then the path. */
     private static final Pattern REQUEST_LINE = Pattern.compile("\\^?\\(\\[\\^ :?][*+]\\) (/.*)");
 
-    private static final Pattern REGSUB = Pattern.compile("%\\[path,regsub\\(\\^([^,]*),([\\w./~-]*)(?:,g?)?\\)]");
+    private static final Pattern REGSUB = Pattern.compile(
+            "%\\[(?:path|pathq|url),regsub\\((['\"]?)([^,]*)\\1,(['\"]?)([\\w./~-]*)\\3(?:,(g?)(i?))?\\)]");
 
     private PathRules() {}
 
@@ -24,7 +25,10 @@ final class PathRules {
     static @Nullable PathRewrite read(ProxyRule rule, List<Criterion> known, Translation out) {
         String first = rule.arg(0);
         if (rule.action().startsWith("set-")) {
-            if (rule.action().equals("set-uri")) {
+            boolean withQuery = !rule.action().equals("set-path");
+            if (withQuery
+                    ? !first.matches("[\\w./~-]*%\\[(url|pathq)(,regsub\\(['\"]?\\^[\\w/?-]*['\"]?,[^,]*,?g?\\))?]")
+                    : first.matches(".*%\\[(url|pathq).*")) {
                 throw keepsQuery();
             }
             return set(first);
@@ -64,11 +68,18 @@ final class PathRules {
     private static PathRewrite set(String format) {
         Matcher regsub = REGSUB.matcher(format);
         if (regsub.matches()) {
-            String regex = regsub.group(1);
-            return PathRewrite.replacing("^" + regex + "(.*)", regsub.group(2) + "\\1", List.of());
+            String regex = ("i".equals(regsub.group(6)) ? "(?i)" : "") + regsub.group(2);
+            if (regex.matches("\\^[^(|]*")) {
+                return PathRewrite.replacing(regex + "(.*)", regsub.group(4) + "\\1", List.of());
+            }
+            if (!"g".equals(regsub.group(5)) || regex.startsWith("^")) {
+                return new PathRewrite.Expression(
+                        Criterion.checkedRegex("^(.*?)(?:" + regex + ")"),
+                        PathRewrite.checkedPath("$1" + regsub.group(4)));
+            }
         }
-        if (format.endsWith("%[path]")) {
-            String prefix = format.substring(0, format.length() - "%[path]".length());
+        if (format.matches(".*%\\[(path|pathq|url)]")) {
+            String prefix = format.substring(0, format.lastIndexOf('%'));
             return new PathRewrite.Prefix("/", PathRewrite.checkedPath(prefix + "/"));
         }
         return new PathRewrite.Whole(PathRewrite.checkedPath(format));

@@ -94,9 +94,16 @@ final class PoolBalancing {
         if (!options.contains("dynamic") && servers.stream().noneMatch(server -> server.has("cookie"))) {
             return;
         }
+        if (servers.stream().anyMatch(server -> server.cookie() == null && !server.has("backup"))) {
+            out.needsAction(
+                    line, pool, "servers without a plain cookie value get signed ones; give all nodes one secret-file");
+        }
+        if (options.contains("maxidle") || options.contains("maxlife")) {
+            out.needsAction(line, pool, "cookies with dates are not recognized, so their clients move once");
+        }
         if (!options.contains("insert")) {
-            table(line, Mapping.of("cookie", line.arg(0)), null);
-            out.differs(line, pool, "the application's cookie is not changed; a table remembers its endpoint");
+            String mode = options.contains("prefix") ? "prefix" : options.contains("rewrite") ? "rewrite" : "passive";
+            pool.child("affinity").child("cookie").put("name", line.arg(0)).put("mode", mode);
             return;
         }
         String domain = Words.after(options, "domain");
@@ -116,21 +123,19 @@ final class PoolBalancing {
                                         "secure",
                                         options.contains("secure") || sameSite.equals("none") ? "always" : "never")
                                 .put("http-only", options.contains("httponly") ? null : false)
-                                .put("same-site", sameSite.isEmpty() ? null : sameSite)));
-        out.needsAction(
-                line,
-                pool,
-                "the cookie has new, signed values and SameSite; set secret-file to keep them over restarts");
+                                .put("same-site", sameSite.isEmpty() ? null : sameSite)
+                                .put("no-cache", options.contains("nocache") ? true : null)));
+        out.differs(line, pool, "the cookie has SameSite, is set only if it changes, and does not reach the backends");
     }
 
     private void stick(Directive line, boolean http) {
         SampleExpression sample = SampleExpression.parse(line.arg(0));
         if (sample.fetch().matches("dst|dst_port|be_id|be_name|int|str|always_true|nbsrv")) {
             pool.put("balance", "first-available").put("hash", null);
-            out.differs(
+            out.needsAction(
                     line,
                     pool,
-                    "all clients use the first available endpoint, and return to an earlier one that recovers");
+                    "all clients use the first available endpoint, and return to an earlier one that recovers; check that this is safe");
             return;
         }
         boolean tlsSession = sample.fetch().matches("(res\\.)?payload_lv|ssl_fc_session_id");

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Fills in one pool from its backend and servers. HAProxy sets much for each server that Millrace sets for a pool. */
@@ -72,13 +73,6 @@ final class PoolSettings {
             }
             out.differs(line, "the server's name is not sent");
         });
-        Directive buffering = backend.last("option http-buffer-request");
-        if (http
-                && buffering != null
-                && clients.stream().anyMatch(client -> !client.frontend().has(buffering.name()))) {
-            out.refusedGuard(
-                    buffering, "only a listener can limit slow bodies; move it to the frontend and import again");
-        }
     }
 
     private void timeouts(Set<BindContext> clients, boolean http) {
@@ -159,12 +153,21 @@ final class PoolSettings {
 
     private Mapping tls(ServerLine server, boolean http) {
         TlsOptions.check(server.options(), "server", server.line(), model);
-        Mapping tls = trust(server, "ca", model);
+        Mapping tls = trust(server, "ca", "sni", model);
         String sni = server.option("sni");
         String name = sni.matches("str\\([\\w.-]+\\)") ? sni.substring(4, sni.length() - 1) : null;
         tls.put("server-name", server.options().getOrDefault("verifyhost", name));
-        if (!tls.has("server-name") && (!sni.isEmpty() || !tls.has("verify"))) {
-            out.differs(server.line(), pool, "SNI and the verified name are the endpoint's own; see tls.server-name");
+        if (!tls.has("server-name") && !sni.isEmpty()) {
+            out.needsAction(
+                    server.line(), pool, "SNI is the endpoint's own name; if it needs another, set tls.server-name");
+        }
+        if (!tls.has("server-name")
+                && servers.stream()
+                        .anyMatch(other -> other.address().isHostName()
+                                && !other.isSrv()
+                                && other.address().host().contains("_"))) {
+            // TLS cannot ask for a name with an underscore.
+            tls.put("server-name", servers.get(0).address().host().replace('_', '-'));
         }
         String certificate = server.options().get("crt");
         return tls.put(
@@ -180,8 +183,8 @@ final class PoolSettings {
                                 : List.of(server.option("alpn").split(",", -1)));
     }
 
-    /** How a pool or its check verifies a server. */
-    static Mapping trust(ServerLine server, String caKey, HaproxyModel model) {
+    /** How a pool or its check verifies a server. HAProxy verifies only a name that it is given. */
+    static Mapping trust(ServerLine server, String caKey, String sniOption, HaproxyModel model) {
         if (server.options()
                 .getOrDefault("verify", model.global().value("ssl-server-verify"))
                 .equals("none")) {
@@ -189,24 +192,28 @@ final class PoolSettings {
         }
         String ca = server.options().getOrDefault("ca-file", "@system-ca");
         return Mapping.of(
-                caKey,
-                ca.equals("@system-ca")
-                        ? null
-                        : LineOptions.file(ca, model.global().value("ca-base")));
+                        caKey,
+                        ca.equals("@system-ca")
+                                ? null
+                                : LineOptions.file(ca, model.global().value("ca-base")))
+                .put("verify-name", server.has("verifyhost") || server.has(sniOption) ? null : false);
     }
 
+    /** A pool has one fixed limit. The lowest keeps every server within its own. */
     private void limits() {
-        int most = 0;
+        int most = servers.stream()
+                .mapToInt(PoolSettings::limit)
+                .filter(own -> own > 0)
+                .min()
+                .orElse(0);
         for (ServerLine server : servers) {
-            most = Math.max(most, server.has("maxconn") ? Words.number(server.option("maxconn")) : 0);
-        }
-        for (ServerLine server : servers) {
-            int own = server.has("maxconn") ? Words.number(server.option("maxconn")) : 0;
-            if (server.has("minconn") || (own > 0 && own < most)) {
-                out.refusedGuard(
-                        server.line(), "all endpoints of a pool have one fixed limit; choose limits.per-endpoint");
-            } else if (server.has("maxqueue") || own != most) {
-                out.differs(server.line(), pool, "all endpoints have the same maxconn, and share one queue");
+            if (server.has("minconn") || limit(server) != most) {
+                out.needsAction(
+                        server.line(),
+                        pool,
+                        "all endpoints have the lowest limit of any server; adjust limits.per-endpoint");
+            } else if (server.has("maxqueue")) {
+                out.differs(server.line(), pool, "all endpoints share one queue");
             }
         }
         if (most > 0) {
@@ -214,6 +221,15 @@ final class PoolSettings {
                     .put("per-endpoint", Math.min(most, 1_000_000))
                     .put("queue-timeout", model.timeout(backend, "queue", "connect"));
         }
+    }
+
+    private static int limit(ServerLine server) {
+        return Stream.of("minconn", "maxconn")
+                .filter(server::has)
+                .mapToInt(name -> Words.number(server.option(name)))
+                .filter(own -> own > 0)
+                .min()
+                .orElse(0);
     }
 
     private void failover() {
@@ -250,6 +266,10 @@ final class PoolSettings {
 
     /** Only the first live backup serves, so each gets a tier of its own, unless allbackups is set. */
     private void endpoints(int port, boolean single) {
+        if (servers.get(0).isSrv()) {
+            pool.child("discovery").put("srv", servers.get(0).address().host());
+            return;
+        }
         List<Object> primary = new ArrayList<>();
         List<List<Object>> backups = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -295,6 +315,10 @@ final class PoolSettings {
                 .put(
                         "check-port",
                         checkPort == 0 || checkPort == server.address().portNumber() ? null : checkPort);
+        if (pool.get("affinity") instanceof Mapping affinity && affinity.has("cookie") && server.cookie() != null) {
+            endpoint.put("cookie", server.cookie())
+                    .put("resolve", server.address().isHostName() ? "first" : null);
+        }
         if (server.address().host().isEmpty()) {
             out.needsAction(server.line(), pool, "127.0.0.1 stands for the address that the client connected to");
         } else if (server.address().isHostName() && server.line().name().equals("server")) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,31 +25,69 @@ final class RouteBodies {
         ProxySection backend = state.backend;
         if (action.has("pool") && backend != null) {
             body.put("retries", retries(backend))
+                    .put(
+                            "buffering",
+                            Stream.of(backend, bind.frontend())
+                                            .anyMatch(section -> section.has("option http-buffer-request"))
+                                    ? buffering()
+                                    : null)
                     .putAll(state.policies)
                     .put("rewrite", state.rewrite == null ? null : unlessEmpty(state.rewrite.write(match)))
                     .put(
                             "request-headers",
-                            unlessEmpty(
+                            oneOrList(
                                     requestHeaders(state, backend, bind, model).write()))
                     .put(
                             "compression",
                             compression(backend.matching("compression algo.*").isEmpty() ? bind.frontend() : backend));
         }
-        List<Mapping> edits = state.responseEdits.stream()
-                .map(edit -> Mapping.of("status", edit.statuses().isEmpty() ? null : Mapping.oneOrList(edit.statuses()))
-                        .putAll(edit.changes().write()))
-                .toList();
-        return body.put("response-headers", edits.isEmpty() ? null : Mapping.oneOrList(edits));
+        if (backend != null) {
+            Mapping pages = new ErrorFiles(model).pages(backend).putAll(body.child("error-pages"));
+            new ErrorFiles(model).pages(bind.frontend()).entries().forEach((status, page) -> {
+                if (page.equals(pages.get(status))) {
+                    pages.put(status, null);
+                }
+            });
+            body.put("error-pages", unlessEmpty(pages));
+        }
+        List<Mapping> edits = new ArrayList<>();
+        for (RuleState.ResponseEdits edit : state.responseEdits) {
+            edit.changes()
+                    .write()
+                    .forEach(step -> edits.add(
+                            Mapping.of("status", oneOrList(edit.statuses())).putAll(step)));
+        }
+        return body.put("response-headers", oneOrList(edits));
     }
 
-    /** Null unless the backend's settings allow fewer retries of a sent request than Millrace's default. */
+    /** HAProxy waits for one buffer of the request at most. */
+    static Mapping buffering() {
+        return Mapping.of("request", "16KiB").put("response", "off");
+    }
+
+    private static @Nullable Object oneOrList(List<?> items) {
+        return items.isEmpty() ? null : Mapping.oneOrList(items);
+    }
+
+    /** Null for Millrace's default. */
     private static @Nullable Mapping retries(ProxySection backend) {
         Directive causes = backend.last("retry-on");
         if (causes != null && causes.args().stream().allMatch(cause -> cause.matches("none|conn-failure"))) {
             return Mapping.of("count", 0);
         }
         String count = backend.value("retries");
-        return count.matches("[01]") ? Mapping.of("count", Integer.valueOf(count)) : null;
+        List<Integer> statuses = (causes == null ? List.<String>of() : causes.args())
+                .stream()
+                        .flatMap(cause -> cause.equals("all-retryable-errors")
+                                ? Stream.of("500", "502", "503", "504")
+                                : Stream.of(cause))
+                        .filter(cause -> cause.matches("[45][0-9][0-9]"))
+                        .map(Integer::valueOf)
+                        .distinct()
+                        .toList();
+        boolean counted = count.matches(statuses.isEmpty() ? "[01]" : "[0-9]");
+        return unlessEmpty(Mapping.of("count", counted ? Integer.valueOf(count) : null)
+                .put("statuses", count.equals("0") ? null : oneOrList(statuses)));
     }
 
     private static HeaderChanges requestHeaders(
@@ -63,7 +102,7 @@ final class RouteBodies {
                                 forwardFor,
                                 "the address is always sent; to keep a proxy's, see forwarded.trusted-proxies");
             }
-            if (headers.of(name).values().isEmpty()) {
+            if (headers.pending(name).values().isEmpty()) {
                 headers = headers.add(name, model.trustsProxies(bind.frontend()) ? "%{real_client}" : "%{client}");
             }
         }
@@ -81,7 +120,7 @@ final class RouteBodies {
         for (Map.Entry<String, List<String>> own : defaults.entrySet()) {
             // Millrace keeps the values of a trusted proxy, so a rule that replaces them must stay.
             if (!model.trustsProxies(bind.frontend())
-                    || !headers.of(own.getKey()).removes()) {
+                    || !headers.pending(own.getKey()).removes()) {
                 headers = headers.withoutDefault(own.getKey(), own.getValue());
             }
         }

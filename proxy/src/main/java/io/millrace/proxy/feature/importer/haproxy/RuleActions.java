@@ -4,7 +4,9 @@ import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +43,10 @@ final class RuleActions {
         RuleState state = before.copy();
         FormatText format = new FormatText(model, bind, rule);
         String action = rule.action();
-        if (action.matches(HeaderRules.ACTIONS)) {
+        if (HeaderRules.handles(rule)) {
             new HeaderRules(rule, format, model.out()).apply(state, statuses);
+        } else if (action.equals("return") && !statuses.isEmpty()) {
+            replaceErrors(rule, statuses, state);
         } else if (!statuses.isEmpty()) {
             throw new Untranslatable("only header edits can depend on the status; see error-pages and retries");
         } else if (rule.allows()) {
@@ -55,7 +59,7 @@ final class RuleActions {
         } else if (action.matches("(un)?set-var(-fmt)?")) {
             setVariable(rule, state, action.equals("set-var") ? before : null);
         } else if (action.equals("cache-store")) {
-            NamedCache.store(rule, state);
+            NamedCache.store(rule, state, model);
         } else if (rule.isOnResponse()) {
             throw Untranslatable.keyword("action", action);
         } else if (action.matches(PathRules.ACTIONS)) {
@@ -65,6 +69,8 @@ final class RuleActions {
                     action.substring("track-sc".length()), AccessPolicies.tracker(rule, state, model));
         } else if (action.equals("disable-l7-retry")) {
             state.policies.put("retries", Mapping.of("count", 0));
+        } else if (action.equals("wait-for-body")) {
+            state.policies.put("buffering", RouteBodies.buffering());
         } else if (action.equals("cache-use")) {
             NamedCache.use(rule, state, model.out());
         } else if (action.equals("set-timeout") && rule.arg(0).matches("server|tunnel")) {
@@ -77,6 +83,24 @@ final class RuleActions {
             return decide(rule, state, text -> format.template(text, before));
         }
         return new Next(rest, state);
+    }
+
+    private void replaceErrors(ProxyRule rule, List<String> statuses, RuleState state) {
+        ErrorFiles files = new ErrorFiles(model);
+        String own = Objects.requireNonNullElse(Words.after(rule.args(), "status"), "200");
+        Object page = rule.args().contains("default-errorfiles")
+                ? files.pages(rule.section()).get(own)
+                : files.reply(rule.line(), rule.args(), own);
+        if (page == null || statuses.get(0).compareTo("400") < 0) {
+            throw new Untranslatable("only errors can be replaced, by a page that is readable here; see error-pages");
+        }
+        Mapping replacement = (page instanceof Mapping text ? text : Mapping.of("file", page)).put("backend", true);
+        Mapping pages = new Mapping();
+        IntStream.range(400, 600)
+                .filter(new AclPatterns("int", false, statuses)::acceptsNumber)
+                .forEach(status -> pages.put(String.valueOf(status), replacement));
+        state.policies.put("error-pages", pages.putAll(state.policies.child("error-pages")));
+        model.out().differs(rule.line(), "the page also replaces Millrace's own errors with that status");
     }
 
     /** Without {@code then}, the variable's value is not known. */
@@ -195,7 +219,7 @@ final class RuleActions {
     }
 
     private Next unavailable(ProxySection section, RuleState state) {
-        return local(bind.http() ? responses.error(section, 503) : new Mapping(), state);
+        return local(bind.http() ? responses.unavailable(section) : new Mapping(), state);
     }
 
     private Next local(Mapping action, RuleState state) {

@@ -64,7 +64,7 @@ final class RuleOrder {
                 .toList();
         List<ProxyRule> rules = new ArrayList<>();
         if (!local) {
-            sections.forEach(section -> rules.addAll(rules(section, "http-response .*", "rspi?del", "rspadd")));
+            sections.forEach(section -> rules.addAll(rules(section, "http-response .*", "rspi?(del|rep)", "rspadd")));
         }
         sections.forEach(section -> rules.addAll(rules(section, "http-after-response .*")));
         return rules;

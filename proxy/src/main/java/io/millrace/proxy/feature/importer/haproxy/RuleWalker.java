@@ -127,7 +127,7 @@ final class RuleWalker {
 
     /** A change of a prefix applies only to paths that have it. */
     private Condition applicable(ProxyRule rule, Condition condition, RuleState state, Branch branch) {
-        if (!rule.action().matches(PathRules.ACTIONS) || rule.isOnResponse()) {
+        if (!rule.action().matches(PathRules.ACTIONS) || rule.isOnResponse() || HeaderRules.handles(rule)) {
             return condition;
         }
         Condition any = Condition.FALSE;
@@ -204,10 +204,6 @@ final class RuleWalker {
             RuleState state = branch.next.state().copy();
             RuleActions.setVariable(rule, state, null);
             branch.next = new RuleActions.Next(branch.next.rules(), state);
-        } else if (rule.isOnResponse()
-                && rule.action().equals("replace-header")
-                && rule.arg(0).matches("(?i)(content-)?location|refresh")) {
-            model.out().refused(rule.line(), reason.whatToDo());
         } else {
             model.out().refusedGuard(rule.line(), reason.whatToDo());
         }

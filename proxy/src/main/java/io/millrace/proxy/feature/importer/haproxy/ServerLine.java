@@ -1,10 +1,12 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.feature.importer.core.Directive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A server or server-template line, with the options of default-server. */
 @NullMarked
@@ -19,7 +21,7 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
                     + "|resolvers|resolve-(net|opts|prefer)|source|usesrc|verify|verifyhost|sni|check-(sni|alpn|proto)|alpn|npn"
                     + "|proto|ws|ca-file|crt|ciphers|ciphersuites|curves|ssl-m(in|ax)-ver|proxy-v2-options"
                     + "|pool-(conn-name|low-conn|max-conn|purge-delay)"
-                    + "|idle-ping|check-pool-conn-name|(client-)?sigalgs|max-reuse|tcp-ut|agent-(addr|inter|port|send)|hash-key";
+                    + "|idle-ping|check-pool-conn-name|(client-)?sigalgs|max-reuse|tcp-ut|agent-(addr|inter|port|send)|hash-key|log-proto|shard";
 
     static ServerLine read(Directive line, ProxySection backend, ProxySection global) {
         int at = line.name().equals("server") ? 1 : 2;
@@ -38,8 +40,9 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
                 FLAGS,
                 VALUED);
         HaproxyAddress address = HaproxyAddress.parse(line.arg(at));
-        if (address.host().startsWith("_")) {
-            throw new Untranslatable("SRV records are not supported; use a name with A or AAAA records, and a port");
+        if (address.host().startsWith("_")
+                && backend.matching("server|server-template").size() > 1) {
+            throw new Untranslatable("SRV records must be the only source of a pool's endpoints; split the backend");
         } else if ((address.host().isEmpty() && address.portNumber() == 0)
                 || address.port().matches("[0-9]+-.*")) {
             throw new Untranslatable("an endpoint needs one address of its own; write it");
@@ -58,9 +61,21 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
         return options.getOrDefault(option, "");
     }
 
+    boolean isSrv() {
+        return address.host().startsWith("_");
+    }
+
+    /** Its value in the backend's cookie; null if it has none that Millrace can use. */
+    @Nullable
+    String cookie() {
+        return line.name().equals("server") && option("cookie").matches(CookieConfig.VALUE_FORM)
+                ? option("cookie")
+                : null;
+    }
+
     /** Whether the port is that of the listener, or an offset from it. */
     boolean followsPort() {
-        return !address.needsNoPort() && address.port().matches("0?|[+-].*");
+        return !isSrv() && !address.needsNoPort() && address.port().matches("0?|[+-].*");
     }
 
     HaproxyAddress addressFor(int listenerPort) {

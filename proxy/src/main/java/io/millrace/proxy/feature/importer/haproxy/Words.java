@@ -18,7 +18,7 @@ final class Words {
     /** The longest timeout that Millrace accepts. */
     static final Duration DAY = Duration.ofDays(1);
 
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,10})(us|ms|s|m|h|d|)");
+    private static final Pattern TIME = Pattern.compile("([0-9]{1,10})(us|ms|s|m|h|d|)(?:(?<=[smhd])[a-z]+)?");
 
     private Words() {}
 
@@ -57,7 +57,7 @@ final class Words {
         return ranges;
     }
 
-    /** A number without a unit is in milliseconds. */
+    /** A number without a unit is in milliseconds. Old versions skip letters after the unit, as in 15min. */
     static Duration time(String word) {
         Matcher time = TIME.matcher(word);
         if (!time.matches()) {

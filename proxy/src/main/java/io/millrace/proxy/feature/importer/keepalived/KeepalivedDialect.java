@@ -41,7 +41,7 @@ public final class KeepalivedDialect implements Dialect {
 
     @Override
     public void translate(List<Directive> directives, Translation out) {
-        
+
         VrrpInstances instances = new VrrpInstances(out, directives);
         Set<String> instanceNames = directives.stream()
                 .filter(directive -> directive.name().equals("vrrp_instance"))
@@ -70,7 +70,6 @@ public final class KeepalivedDialect implements Dialect {
                     group.ignore("group|global_tracking|sync_group_tracking_weight");
                     group.differ("track_.*", out.root(), VrrpInstances.USES_READY);
                     group.differ("smtp_alert", out.root(), VrrpInstances.NO_MAIL);
-                    
                 }
                 case "static_ipaddress", "bfd_instance" -> out.refused(directive, VrrpInstances.COPY_BY_HAND);
                 case "static_routes", "static_rules" -> out.refusedGuard(directive, VrrpInstances.COPY_BY_HAND);
@@ -96,10 +95,13 @@ public final class KeepalivedDialect implements Dialect {
                 out.needsAction(setting, VrrpInstances.NO_MAIL);
                 setting.children().forEach(out::translated);
             } else if (setting.name()
-                    .matches(
-                            "vrrp_check_unicast_src|.*notify_fifo.*|startup_script|shutdown_script")) {
+                    .matches("vrrp_check_unicast_src|.*notify_fifo.*|startup_script|shutdown_script")) {
                 out.refusedGuard(setting, VrrpInstances.COPY_BY_HAND);
-            } else if (setting.name().startsWith("vrrp_mcast_group")) { out.needsAction(setting, "the standard multicast group is used; check that no other cluster has this router-id, or list peers"); } else if (GLOBAL_TUNING.matcher(setting.name()).matches()) {
+            } else if (setting.name().startsWith("vrrp_mcast_group")) {
+                out.needsAction(
+                        setting,
+                        "the standard multicast group is used; check that no other cluster has this router-id, or list peers");
+            } else if (GLOBAL_TUNING.matcher(setting.name()).matches()) {
                 out.ignored(setting);
             }
         }

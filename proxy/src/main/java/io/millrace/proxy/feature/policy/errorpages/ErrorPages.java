@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.policy.errorpages;
 
-import io.millrace.proxy.config.value.MediaTypes;
 import io.millrace.proxy.feature.policy.errorpages.ErrorPagesConfig.Page;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
@@ -52,7 +51,9 @@ final class ErrorPages implements ResponseFilter {
         if (page == null || !replaces(page, response) || isGrpc(request)) {
             return;
         }
-        LocalResponse.Builder replacement = LocalResponse.status(page.head().status()).body(page.body()); page.head().headers().forEach(header -> replacement.header(header.getKey(), header.getValue()));
+        LocalResponse.Builder replacement =
+                LocalResponse.status(page.head().status()).body(page.body());
+        page.head().headers().forEach(header -> replacement.header(header.getKey(), header.getValue()));
         ResponseHead head = response.head();
         for (int field = 0; field < head.fieldCount(); field++) {
             if (response.isLocal() && REQUEST_ID.matches(head, field)) {
@@ -68,9 +69,11 @@ final class ErrorPages implements ResponseFilter {
         request.record(served);
     }
 
-    private static boolean overrides(Page page, HeaderName name) { return page.head().headers().stream().anyMatch(own -> own.getKey().equalsIgnoreCase(name.toString())); }
+    private static boolean overrides(Page page, HeaderName name) {
+        return page.head().headers().stream().anyMatch(own -> own.getKey().equalsIgnoreCase(name.toString()));
+    }
 
-/** A fixed response keeps a body of its own. */
+    /** A fixed response keeps a body of its own. */
     private static boolean replaces(Page page, Response response) {
         return response.isLocal() ? response.isError() || response.contentLength() == 0 : page.backend();
     }

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.errorpages;
 
 import io.millrace.proxy.config.policy.PolicyConfig;
-import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.WholeResponse;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +22,11 @@ record ErrorPagesConfig(Map<Integer, Page> byStatus) implements PolicyConfig {
      */
     public record Page(String source, WholeResponse head, Content content, boolean backend) {
 
-byte[] body() { byte[] all = content.bytes(); return head.bodyStart() == 0 ? all : Arrays.copyOfRange(all, head.bodyStart(), all.length); } }
+        byte[] body() {
+            byte[] all = content.bytes();
+            return head.bodyStart() == 0 ? all : Arrays.copyOfRange(all, head.bodyStart(), all.length);
+        }
+    }
 
     /** The bytes of a file, shared by all pages that name it. */
     public static final class Content {

@@ -12,13 +12,10 @@ import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.config.value.RegexType;
 import io.millrace.proxy.config.value.ValueTemplate;
-import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,10 +25,6 @@ final class ReplaceSpec {
 
     private static final int MAX_RULES = 32;
     private static final int MAX_TEXT = 1024;
-
-    /** Millrace writes the other request headers that it knows. An edited copy of a client's would pass for its own. */
-    private static final Set<FieldName> FROM_CLIENTS =
-            EnumSet.of(FieldName.OTHER, FieldName.HOST, FieldName.AUTHORIZATION, FieldName.DATE);
 
     private static final Key<String> NAME = Key.required("name", EditableHeaders.name(false), "The header");
     private static final Key<Pattern> REGEX = Key.required(
@@ -80,7 +73,9 @@ final class ReplaceSpec {
             } else if (pieces.stream().anyMatch(piece -> piece.text().usesClaims())) {
                 reading.refuse(rule.spot(), "a value that does not match could pass for the claim (expected: set)");
             } else if (phase == ValueTemplate.Phase.REQUEST
-                    && !FROM_CLIENTS.contains(HeaderName.of(name).kind())) {
+                    && !HeaderName.of(name).kind().isFromClient()) {
+                // An edited copy of a client's header would pass for Millrace's own.
+
                 reading.refuse(rule.spot(), "Millrace writes " + name + " itself (expected: set or remove)");
             }
         }

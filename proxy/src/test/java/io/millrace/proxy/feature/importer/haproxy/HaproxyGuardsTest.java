@@ -27,6 +27,13 @@ final class HaproxyGuardsTest {
             retry-on none ; retries: {count: 0}
             retry-on conn-failure|retries 1 ; retries: {count: 0}
             retries 1 ; retries: {count: 1}
+            retry-on conn-failure 503|retries 3 ; retries: {count: 3 statuses: 503}
+            @TABLE|@TRACK src|@LIMIT|@TLS ; group: web
+            @TLS|maxconn 50|frontend other|bind :81 ; max-connections: 25
+            server b 10.0.0.2:80 maxconn 2|server c 10.0.0.3:80 maxconn 9 ; per-endpoint: 2
+            http-response del-header ^x-secret -m reg ; remove-regex: [^x-secret]
+            http-request wait-for-body time 1s ; buffering: {request: 16KiB response: off}
+            default_backend b|backend b|option http-buffer-request|timeout http-request 4s|server b 10.0.0.2:80 ; min-body-rate: 4096
             retries 1|http-request disable-l7-retry if { path /pay } ; /pay} pool: web retries: {count: 0}
             @TLS strict-sni ; unknown-names: strict
             @TLS|timeout client-hs 2s ; handshake-timeout: 2s
@@ -74,7 +81,6 @@ final class HaproxyGuardsTest {
             cache c|new-setting on ; new-setting
             backend b|http-reuse never|server b 10.0.0.2:80 proto h2 ; share HTTP/2
             bind :::81 v6only ; IPv4 clients
-            @TABLE|@TRACK src|@LIMIT|@TLS ; share a stick table
             @TABLE|@TRACK src|@LIMIT { path /a }|http-request deny if { sc0_http_req_rate gt 9 } { path /b } ; share a stick table
             @TABLE peers all|@TRACK src|@LIMIT ; scope: cluster
             @TABLE|@TRACK src table all/t|@LIMIT ; no plain limit
@@ -88,8 +94,6 @@ final class HaproxyGuardsTest {
             global|tune.h2.fe.glitches-threshold 5 ; glitches
             server b 10.0.0.2:80 agent-check agent-port 81 ; the agent
             maxconn many ; maxconn
-            @TLS|maxconn 50|frontend other|bind :81 ; divide max-connections
-            server b 10.0.0.2:80 maxconn 1|server c 10.0.0.3:80 maxconn 9 ; one fixed limit
             server b 10.0.0.2:80 maxconn 1|use-server b if { path /b } ; several pools
             http-request set-var(txn.k) hdr(x-k)|http-request deny unless { var(txn.k) -m str k } ; every value
             capture request header K len 1|http-request deny if { capture.req.hdr(0) -m str k } ; full length
@@ -100,12 +104,13 @@ final class HaproxyGuardsTest {
             bind :81 accept-proxy|http-request deny if { dst_port 8443 } ; PROXY header
             http-request set-header X-Real-IP %[hdr(x-forwarded-for)] ; forge
             http-request del-header Upgrade ; WebSockets
+            http-request del-header ^up -m reg ; WebSockets
+            http-request replace-header X-A a b|http-request deny if { hdr(x-a) b } ; edited by pattern
+            http-request replace-header X-Forwarded-For a b ; writes this header
+            @USE|http-response replace-header Cache-Control a private|@STORE ; edited by pattern
             http-request set-uri %[path] ; the query
             http-request replace-uri ^([^?]*)(.*) \\1 ; the query
-            http-response del-header ^x-secret -m reg ; del-header
             http-request set-mark 1 ; set-mark
-            http-request wait-for-body time 1s ; wait-for-body
-            default_backend b|backend b|option http-buffer-request|server b 10.0.0.2:80 ; slow bodies
             option http-restrict-req-hdr-names reject ; punctuation
             http-send-name-header Host ; rewrite.host
             source 10.0.0.9 interface eth1 ; interface
@@ -135,7 +140,7 @@ final class HaproxyGuardsTest {
     }
 
     private ImportResult imported(String lines) throws Exception {
-        String source = ("defaults|mode http|listen web|bind :80|server a 10.0.0.1:80|" + lines)
+        String source = ("cache c|defaults|mode http|listen web|bind :80|server a 10.0.0.1:80|" + lines)
                 .replace("@TLS", "bind :443 ssl crt a.pem")
                 .replace("@USE", "http-request cache-use c")
                 .replace("@STORE", "http-response cache-store c")

@@ -138,7 +138,7 @@ class HaproxyImportTest {
             balance source ; hash: {on: source, bounded-load: off}
             balance hdr(X-User) ; on: {header: X-User}
             cookie S insert httponly secure maxlife 1h ; {cookie: {name: S, max-age: 1h, secure: always}}
-            cookie JSESSIONID prefix ; table: {on: {cookie: JSESSIONID}
+            cookie JSESSIONID prefix ; {name: JSESSIONID, mode: prefix}
             stick-table type ip size 1m expire 30m|stick on src ; {table: {on: source, idle: 30m}}
             option httpchk ; type: http, method: OPTIONS
             option httpchk GET /up HTTP/1.1\\r\\nHost:\\ a.test ; host: a.test, path: /up
@@ -158,9 +158,15 @@ class HaproxyImportTest {
             source 10.0.0.9 ; via: from-10.0.0.9
             server-template s 5 app.test:80 check ; 'app.test:80'
             compression algo gzip|compression type text/ application/json ; types: [text/*, application/json]
-            http-request cache-use c|http-response cache-store c ; cache: {bypass: {headers: {Authorization: {present: true}}}}
+            http-request cache-use c|http-response cache-store c|cache c ; max-ttl: 1m, stale-if-error: 0s
             http-request set-timeout server 5m ; timeouts: {response-head: 5m, stream-idle: 5m}
-            http-response replace-header Set-Cookie (.*) \\1\\x3b\\ Secure ; response-cookies: {secure: true}
+            http-response replace-header Set-Cookie (.*) \\1\\x3b\\ Secure ; name: Set-Cookie
+            reqirep ^Host: Host:\\ a.test ; set: {Host: a.test}
+            rspirep ^Location:\\ http://(.*) Location:\\ /\\1 ; regex: '(?i)^http://(.*)', to: /$1
+            rsprep ^(X-A:.*) \\1x ; regex: ^(.*), to: $1x
+            timeout server 15min ; response-head: 15m
+            errorfile 503 /missing/503.http ; pool: web
+            backend b|server-template s 3 _web._tcp.a.test check ; srv: _web._tcp.a.test
             http-request set-src hdr(x-forwarded-for) if { src 10.0.0.0/8 } ; trusted-proxies: [10.0.0.0/8]
             reqrep ^([^\\ :]*)\\ /old/(.*) \\1\\ /new/\\2 ; {path-prefix: /old/}, pool: web, rewrite: {prefix: /new/}
             reqadd X-A:\\ b|rspidel ^Server:.* ; remove: [Server]

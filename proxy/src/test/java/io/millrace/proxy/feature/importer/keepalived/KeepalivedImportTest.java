@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.feature.ha.HaConfig;
@@ -59,17 +60,33 @@ final class KeepalivedImportTest {
         String backup = INSTANCE.formatted("web", 100, "nopreempt\nadvert_int 0.25", "192.0.2.10");
         assertThat(ha(backup).vrrp().get(0).preempt()).isFalse();
         assertThat(ha(backup).vrrp().get(0).interval()).isEqualTo(Duration.ofMillis(250));
-        assertThat(ha(backup.replace("BACKUP", "MASTER")).vrrp().get(0).preempt()).isTrue();
+        assertThat(ha(backup.replace("BACKUP", "MASTER")).vrrp().get(0).preempt())
+                .isTrue();
     }
 
     @Test
-    void instancesMergeOnlyIfTheyWouldMoveTogether() throws Exception {
-        String first = INSTANCE.formatted("a", 100, "", "192.0.2.10");
-        assertThat(ha(first + INSTANCE.formatted("b", 100, "", "192.0.2.11")).addresses())
-                .hasSize(2);
-        ImportResult apart = imported(first + INSTANCE.formatted("b", 90, "", "192.0.2.11"));
-        assertThat(Imports.report(apart)).contains("Refused:", "keepalived.conf:9 vrrp_instance: Millrace has one");
-        assertThat(HaConfig.of(Imports.config(directory, apart)).addresses()).hasSize(1);
+    void instancesKeepTheirAddressesGroupsAndScripts() throws Exception {
+        ImportResult result = imported("vrrp_sync_group g {\ngroup { a b }\nnotify \"/bin/true x\" nobody\n}\n"
+                + INSTANCE.formatted("a", 100, "strict_mode", "192.0.2.10")
+                + INSTANCE.formatted("b", 90, "notify_master /bin/true", "192.0.2.11 dev eth1"));
+        assertThat(generated(result))
+                .containsSubsequence(
+                        "priority 100",
+                        "no_accept",
+                        "notify \"/bin/true x\" nobody",
+                        "192.0.2.10/32\n",
+                        "priority 90",
+                        "notify_master \"/bin/true\" root",
+                        "192.0.2.11/32 dev eth1",
+                        "vrrp_sync_group g",
+                        "millrace\n",
+                        "millrace_2\n")
+                .containsOnlyOnce("no_accept");
+    }
+
+    private String generated(ImportResult result) {
+        Config config = Imports.valid(directory, result);
+        return KeepalivedFile.generate(HaConfig.of(config).vrrp(), config.admin());
     }
 
     @Test
@@ -77,9 +94,15 @@ final class KeepalivedImportTest {
         ImportResult result = imported("vrrp_script up {\nscript \"check --token hunter2\"\nweight -2\n}\n"
                 + INSTANCE.formatted(
                         "web", 100, "authentication {\nauth_pass hunter2\n}\ntrack_script { up }", "192.0.2.10"));
-        assertThat(result.yaml()).contains("unresolved-import");
+        assertThatThrownBy(() -> generated(result)).hasMessageContaining("vrrp.password: no such file");
+        Files.writeString(directory.resolve("vrrp.password"), "hunter2\n}\ninclude x");
+        assertThatThrownBy(() -> generated(result))
+                .hasMessageContaining("not a password")
+                .hasMessageNotContaining("hunter2");
+        Files.writeString(directory.resolve("vrrp.password"), "hunter2\n");
+        assertThat(generated(result)).contains(" version 2\n", "auth_type PASS\n", "auth_pass hunter2\n");
         assertThat(Imports.report(result))
-                .contains("authentication: VRRP version 3", "track_script: replaced by", "has no listener");
+                .contains("the password is not copied", "track_script: replaced by", "has no listener");
         assertThat(Imports.report(result) + result.yaml()).doesNotContain("hunter2");
     }
 
@@ -195,16 +218,13 @@ final class KeepalivedImportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            global_defs { vrrp_strict } ; debug ; vrrp_strict
             global_defs { vrrp_check_unicast_src } ; debug ; vrrp_check_unicast_src
             global_defs { new_filter } ; debug ; new_filter
             vrrp_sync_group g { new_filter } ; debug ; new_filter
             static_routes { blackhole 10.0.0.0/8 } ; debug ; static_routes
             virtual_server 192.0.2.10 53 {|protocol UDP|real_server 10.0.0.1 53 { uthreshold 5 }|} ; debug ; uthreshold
-            '' ; strict_mode ; strict_mode
-            '' ; no_accept ; no_accept
             '' ; @one no_accept ; not expanded
-            '' ; notify_master /bin/firewall ; notify_master
+            '' ; notify_master "/bin/fw $1"  ; notify_master
             '' ; unicast_peer { 192.0.2.2 min_ttl 255 } ; TTL
             '' ; virtual_ipaddress { 192.0.2.11 scope host } ; scope
             """)
