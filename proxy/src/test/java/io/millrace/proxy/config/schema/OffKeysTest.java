@@ -67,6 +67,7 @@ final class OffKeysTest {
 
     /** Optional keys with free text, or with the name of something that must exist. For them, off is an ordinary value. */
     private static final Set<String> TEXT = Set.of(
+            "address-interface",
             "backup",
             "bandwidth-group",
             "body",
@@ -95,6 +96,8 @@ final class OffKeysTest {
             "pool",
             "pools",
             "remove-regex",
+            "sync-group",
+            "text",
             "port",
             "query",
             "regex",

@@ -113,9 +113,11 @@ final class AclTranslator {
         }
         AclPatterns patterns = AclPatterns.parse(method, Words.from(words, 1), line, model);
         if (rule.isOnResponse() && HeaderRules.handles(rule)) {
-            if (sample.fetch().matches("path|url|base")) {
+            if (sample.fetch().matches("path|url|base|f?hdr|cook")) {
                 model.out()
-                        .differs(rule.line(), "as in HAProxy, a test of the URL never holds in a rule for responses");
+                        .differs(
+                                rule.line(),
+                                "as in HAProxy, a test of the request never holds in a rule for responses");
                 return Condition.FALSE;
             }
             if (sample.fetch().matches("res\\.f?hdr")

@@ -207,7 +207,7 @@ final class FrontendTranslator {
         }
         String target = line.arg(0).replaceFirst("^(udp[46]?|ipv[46])@", "");
         String to = "stdout";
-        if (target.matches("[\\w.-]+(:[0-9]+)?") && !target.matches("stdout|stderr")) {
+        if (target.matches("[A-Za-z0-9.-]+(:[0-9]+)?") && !target.matches("stdout|stderr")) {
             to = "syslog+udp://" + target + (target.contains(":") ? "" : ":514");
             out.differs(line, "only the access log is sent, in RFC 5424 form with facility local0");
         } else if (!target.equals("stdout")) {

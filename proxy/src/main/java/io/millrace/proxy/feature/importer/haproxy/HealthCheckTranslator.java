@@ -108,7 +108,7 @@ final class HealthCheckTranslator {
                                 .anyMatch(other -> !other.option("addr").equals(server.option("addr")))) {
                     throw new Untranslatable("a pool's check has one address or the endpoints' own; remove addr");
                 }
-                check.put("address", server.option("addr"));
+                check.put("address", server.option("addr").replaceFirst("^localhost$", "127.0.0.1"));
             }
             String family = kind == null ? "" : kind.name().equals("option httpchk") ? "http-check .*" : "tcp-check .*";
             List<Directive> rules = firstConnection(owner.matching(family).stream()
@@ -199,6 +199,9 @@ final class HealthCheckTranslator {
             model.out().differs(option, pool, "the check requests a path, which starts with /");
             uri = uri.matches("https?://[^/]*/[!-~]*") ? uri.replaceFirst("https?://[^/]*", "") : "/";
         }
+        uri = java.util.regex.Pattern.compile("[^\\w.~!$&'()*+,;=:@/?%-]")
+                .matcher(uri)
+                .replaceAll(sign -> "%%%02X".formatted((int) sign.group().charAt(0)));
         method = method.toUpperCase(Locale.ROOT);
         check.put("method", method.equals("GET") ? null : method).put("path", uri.equals("/") ? null : uri);
     }

@@ -30,7 +30,7 @@ final class KeywordOutcomes {
             stats http-request, stats scope, http-reuse, option http-server-close, option http-tunnel, timeout client-hs,
             tune.bufsize, tune.http.maxhdr, tune.h2.max-concurrent-streams, tune.h2.fe.max-concurrent-streams,
             tune.h2.fe.max-total-streams, tune.ssl.lifetime, option http-buffer-request,
-            errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error""");
+            rsprep, rspirep, errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error""");
 
     private static final Set<String> TUNING = names("""
             daemon, master-worker, chroot, user, group, uid, gid, pidfile, nbproc, nbthread, thread-groups,

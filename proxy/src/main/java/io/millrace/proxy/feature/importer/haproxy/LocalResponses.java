@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class LocalResponses {
 
     private static final int MAX_BODY = 65_536;
+
+    /** A URL whose host is the request's without a first label, such as www. */
+    private static final Pattern SHORTENED_HOST =
+            Pattern.compile("(?i)(https?://%\\[(?:req\\.)?hdr\\(host\\)),regsub\\(\\^(\\w+\\\\?\\.),,?i?\\)]");
 
     private final HaproxyModel model;
 
@@ -129,6 +135,16 @@ final class LocalResponses {
             }
             options.put(option, option.matches("drop-query|append-slash") ? "" : rule.arg(++i));
         }
+        options.replaceAll((option, value) -> {
+            Matcher host = SHORTENED_HOST.matcher(value);
+            if (!host.lookingAt()) {
+                return value;
+            }
+            HeaderChanges.ByPattern cut =
+                    new HeaderChanges.ByPattern("Location", "(?i)^(https?://)" + host.group(2), "$1");
+            state.responseEdits.add(new RuleState.ResponseEdits(List.of(), HeaderChanges.NONE.with(cut)));
+            return host.replaceFirst("$1]");
+        });
         int status = Words.number(options.getOrDefault("code", "302"));
         Mapping redirect = Mapping.of("status", status == 302 ? null : status);
         String location = options.get("location");

@@ -35,6 +35,12 @@ final class PathRules {
         }
         String replacement = rule.arg(1);
         if (rule.action().startsWith("req")) {
+            // The method's group may also hold the space and the slash after it.
+            Matcher wide = Pattern.compile("(\\^?\\(\\[[^]]*][*+])( /?)\\)(.*)").matcher(first);
+            if (wide.matches() && replacement.startsWith("\\1")) {
+                first = wide.group(1) + ")" + wide.group(2) + wide.group(3);
+                replacement = "\\1" + wide.group(2) + replacement.substring(2);
+            }
             Matcher line = REQUEST_LINE.matcher(first);
             if (!line.matches() || !replacement.startsWith("\\1 ") || !first.matches(".*\\(/?\\.\\*\\)\\$?")) {
                 throw new Untranslatable("only the path can be edited by pattern; see rewrite and request-headers");

@@ -118,7 +118,12 @@ final class PoolBalancing {
                                 .put("domain", domain == null ? null : domain.replaceFirst("^\\.", ""))
                                 .put(
                                         "max-age",
-                                        life == null ? null : Words.time(life.matches("[0-9]+") ? life + "s" : life))
+                                        life == null
+                                                ? null
+                                                : Words.between(
+                                                        Duration.ofSeconds(1),
+                                                        Words.time(life.matches("[0-9]+") ? life + "s" : life),
+                                                        Duration.ofDays(365)))
                                 .put(
                                         "secure",
                                         options.contains("secure") || sameSite.equals("none") ? "always" : "never")

@@ -196,7 +196,7 @@ final class PoolSettings {
                         ca.equals("@system-ca")
                                 ? null
                                 : LineOptions.file(ca, model.global().value("ca-base")))
-                .put("verify-name", server.has("verifyhost") || server.has(sniOption) ? null : false);
+                .put("verify-name", (server.has("verifyhost") || server.has(sniOption)) ? null : false);
     }
 
     /** A pool has one fixed limit. The lowest keeps every server within its own. */
@@ -276,7 +276,7 @@ final class PoolSettings {
         for (ServerLine server : servers) {
             model.guard(server.line(), () -> {
                 String address = server.addressFor(port).text();
-                if (!seen.add(Words.lower(address))) {
+                if (!seen.add(Words.lower(address).replaceFirst("^localhost:", "127.0.0.1:"))) {
                     out.differs(server.line(), pool, "left out, because an earlier server has the same address");
                 } else if (!server.has("backup") || single) {
                     primary.add(endpoint(server, address, single));

@@ -217,6 +217,6 @@ final class VrrpInstances {
                 }
             }
         }
-        return found;
+        return found.stream().distinct().toList();
     }
 }

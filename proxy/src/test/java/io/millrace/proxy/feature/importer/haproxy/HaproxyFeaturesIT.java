@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.importer.Imports;
 import io.millrace.proxy.feature.importer.PeerComparison;
 import io.millrace.proxy.feature.importer.PeerProgram;
+import io.millrace.proxy.feature.importer.SampleRequest;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -141,10 +142,11 @@ final class HaproxyFeaturesIT {
                         .containsEntry("backend", "B")
                         .containsEntry("request cookie", "x=1")
                         .doesNotContainKeys("response set-cookie", "response cache-control");
-                Map<String, String> first = site.observe(get("/").withHeader("Cookie: SRV=gone"));
+                Map<String, String> first =
+                        site.observe(wanting("/", "Cache-Control: max-age=9").withHeader("Cookie: SRV=gone"));
                 assertThat(first.get("response set-cookie"))
                         .startsWith(first.get("backend").equals("A") ? "SRV=one;" : "SRV=two;");
-                assertThat(first).containsEntry("response cache-control", "private");
+                assertThat(first).containsEntry("response cache-control", "max-age=9, private");
             }
         });
     }
@@ -169,18 +171,19 @@ final class HaproxyFeaturesIT {
         }
     }
 
+    /** HAProxy itself would store it. */
     @Test
     void aResponseWithAPrefixedCookieIsNotCached(@TempDir Path directory) throws Exception {
         SampleRequest login = wanting("/", "Cache-Control: max-age=600")
                 .withHeader("Want-Header: Set-Cookie: SID=9")
                 .withHeader("Cookie: SID=two~1~2");
-        onBoth(directory, "cookie SID prefix" + STICKY + CACHE, site -> {
-            for (int i = 0; i < 3; i++) {
-                assertThat(site.observe(login))
-                        .containsEntry("request cookie", "SID=1~2")
-                        .containsEntry("response set-cookie", "SID=two~9");
-            }
-        });
+        String source = LISTEN + ("cookie SID prefix" + STICKY + CACHE).replace('|', '\n');
+        try (PeerComparison site = new PeerComparison(PeerProgram.HAPROXY, directory, source)) {
+            assertThat(site.withMillrace(() -> List.of(site.observe(login), site.observe(login))))
+                    .allSatisfy(seen -> assertThat(seen)
+                            .containsEntry("request cookie", "SID=1~2")
+                            .containsEntry("response set-cookie", "SID=two~9"));
+        }
     }
 
     @Test
@@ -273,6 +276,7 @@ final class HaproxyFeaturesIT {
     @Test
     void headersAndPathsAreEditedByPattern(@TempDir Path directory) throws Exception {
         onBoth(directory, """
+                http-request redirect prefix https://%[hdr(host),regsub(^www\\.,,i)] if { path /w }
                 http-request del-header ^x-inner-.* -m reg
                 http-request del-header -debug -m end
                 http-request set-header X-Inner-Own 1
@@ -283,7 +287,7 @@ final class HaproxyFeaturesIT {
                 http-response replace-header Location ^http://inner/(.*) /\\1 if { res.hdr(location) -m found }
                 http-response replace-header Location ^/in(.*) /out\\1
                 http-response replace-header Set-Cookie (.*) "\\1; Secure"
-                http-response set-header X-Never 1 if { path_beg / }
+                http-response set-header X-Never 1 if { path_beg / } or { hdr(x-a) -m found } or { hdr(server) -m found }
                 server a @A@
                 """, site -> {
             assertThat(site.observe(wanting("/api/x?q=1", "Location: http://inner/in")
@@ -299,6 +303,8 @@ final class HaproxyFeaturesIT {
                     .containsEntry("request x-a", "$c-127.0.0.1")
                     .containsEntry("response location", "/out")
                     .containsEntry("response set-cookie", "a=1; Secure");
+            assertThat(site.observe(get("/w?q").withHost("www.a.test")))
+                    .containsEntry("response location", "https://a.test/w?q");
             assertThat(site.observe(get("/a/old/old").withMethod("PUT"))).containsEntry("target", "/a/new/old");
         });
     }

@@ -165,6 +165,8 @@ class HaproxyImportTest {
             rspirep ^Location:\\ http://(.*) Location:\\ /\\1 ; regex: '(?i)^http://(.*)', to: /$1
             rsprep ^(X-A:.*) \\1x ; regex: ^(.*), to: $1x
             timeout server 15min ; response-head: 15m
+            reqrep ^([^\\ ]*\\ /)old/(.*) \\1\\2 ; {path-prefix: /old/}, pool: web, rewrite: {prefix: /}
+            option httpchk GET /{a} ; /%7Ba%7D
             errorfile 503 /missing/503.http ; pool: web
             backend b|server-template s 3 _web._tcp.a.test check ; srv: _web._tcp.a.test
             http-request set-src hdr(x-forwarded-for) if { src 10.0.0.0/8 } ; trusted-proxies: [10.0.0.0/8]
