@@ -35,7 +35,20 @@ public final class TlsAlgorithms {
         return items(curves).stream().noneMatch(item -> item.matches("(?i)auto|X25519|prime256v1|secp256r1|P-256"));
     }
 
-    private static List<String> items(String list) {
+    /** Whether an OpenSSL list has an ECDHE suite with this cipher, and excludes none. */
+    public static boolean allows(String list, String cipher) {
+        String bits = cipher.replaceAll("\\D", "");
+        String set = "(?:ALL|DEFAULT|HIGH|TLSv1\\.2|k?(?:ECDHE|EECDH)|ECDH|aRSA|a?ECDSA|"
+                + (cipher.startsWith("AES")
+                        ? "AES(?:GCM|" + bits + ")?|ECDHE-\\w+-AES" + bits + "-GCM-SHA(?:256|384))"
+                        : "CHACHA20|ECDHE-\\w+-CHACHA20-POLY1305)");
+        String selects = set + "(?:\\+" + set + "){0,8}";
+        List<String> items = items(list);
+        return items.stream().anyMatch(item -> item.matches(selects))
+                && items.stream().noneMatch(item -> item.matches("[!-](?!ALL$)" + selects));
+    }
+
+private static List<String> items(String list) {
         return List.of(list.split("[:, ]+|(?=@)", -1));
     }
 

@@ -32,7 +32,7 @@ final class TlsRestrictions {
         for (NginxScope server : servers) {
             Directive list = server.find("ssl_ciphers");
             if (list != null && TlsAlgorithms.ciphersAreStricter(list.arg(0), isModern(server, "ssl"))) {
-                ciphers.removeIf(cipher -> !allows(list.arg(0), cipher));
+                ciphers.removeIf(cipher -> !TlsAlgorithms.allows(list.arg(0), cipher));
                 put(tls, "ciphers", ciphers, list, out);
             }
             Directive groups = server.find("ssl_ecdh_curve");
@@ -53,18 +53,7 @@ final class TlsRestrictions {
         }
     }
 
-    /** Whether an OpenSSL list has an ECDHE suite with this cipher, and excludes none. */
-    private static boolean allows(String list, String cipher) {
-        String bits = cipher.replaceAll("\\D", "");
-        String set = "(?:ALL|DEFAULT|HIGH|TLSv1\\.2|k?(?:ECDHE|EECDH)|ECDH|aRSA|a?ECDSA|"
-                + (cipher.startsWith("AES")
-                        ? "AES(?:GCM|" + bits + ")?|ECDHE-\\w+-AES" + bits + "-GCM-SHA(?:256|384))"
-                        : "CHACHA20|ECDHE-\\w+-CHACHA20-POLY1305)");
-        String selects = set + "(?:\\+" + set + "){0,8}";
-        List<String> items = List.of(list.split("[:, ]+|(?=@)", -1));
-        return items.stream().anyMatch(item -> item.matches(selects))
-                && items.stream().noneMatch(item -> item.matches("[!-](?!ALL$)" + selects));
-    }
+    
 
     static void check(NginxScope scope, String prefix, boolean verifiesPeer, Translation out) {
         Directive ciphers = scope.find(prefix + "_ciphers");

@@ -36,6 +36,7 @@ final class HaproxyGuardsTest {
             default_backend b|backend b|option http-buffer-request|timeout http-request 4s|server b 10.0.0.2:80 ; min-body-rate: 4096
             retries 1|http-request disable-l7-retry if { path /pay } ; /pay} pool: web retries: {count: 0}
             @TLS strict-sni ; unknown-names: strict
+            @TLS ciphers ECDHE-RSA-AES256-GCM-SHA384 curves secp384r1 ; ciphers: [AES-256-GCM] curves: [P-384]
             @TLS|timeout client-hs 2s ; handshake-timeout: 2s
             @TLS|global|tune.ssl.lifetime 60 ; tickets: off
             @TLS|global|tune.h2.max-concurrent-streams 8 ; max-streams: 8
@@ -115,8 +116,8 @@ final class HaproxyGuardsTest {
             http-send-name-header Host ; rewrite.host
             source 10.0.0.9 interface eth1 ; interface
             tcp-request later reject ; tcp-request later
-            @TLS ciphers ECDHE-RSA-AES256-GCM-SHA384 ; your policy
-            @TLS|global|ssl-default-bind-curves secp384r1 ; your policy
+            @TLS ciphers AES256-SHA ; your policy
+            @TLS|global|ssl-default-bind-curves secp521r1 ; your policy
             backend b|server b b.test:443 ssl ciphersuites TLS_AES_256_GCM_SHA384 ; your policy
             bind :443 ssl crt-list options ; crt-list
             bind :443 ssl crt-list filters strict-sni ; filters
