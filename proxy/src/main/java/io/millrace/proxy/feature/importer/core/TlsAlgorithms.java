@@ -48,7 +48,7 @@ public final class TlsAlgorithms {
                 && items.stream().noneMatch(item -> item.matches("[!-](?!ALL$)" + selects));
     }
 
-private static List<String> items(String list) {
+    private static List<String> items(String list) {
         return List.of(list.split("[:, ]+|(?=@)", -1));
     }
 

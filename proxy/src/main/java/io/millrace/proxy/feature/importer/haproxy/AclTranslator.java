@@ -273,7 +273,11 @@ final class AclTranslator {
                 yield path(patterns, fetch.startsWith("capture") ? new RuleState() : state);
             }
             case "base" -> base(patterns, state);
-            case "hdr", "fhdr" -> header(argument, state, patterns.onHeader(headerName(argument), fetch.equals("hdr")));
+            // No header has a colon in its name.
+            case "hdr", "fhdr" ->
+                argument.contains(":")
+                        ? Condition.FALSE
+                        : header(argument, state, patterns.onHeader(headerName(argument), fetch.equals("hdr")));
             case "host name" -> header("Host", state, hostName(patterns));
             case "capture.req.hdr" -> {
                 String name = FormatText.captured(bind.frontend(), argument);

@@ -100,13 +100,14 @@ final class BindOptions {
         if (certificates.isEmpty()) {
             throw new Untranslatable("it names no certificate; add crt");
         }
-        
+
         Directive lifetime = model.global().last("tune.ssl.lifetime");
         if (lifetime != null) {
             model.out().differs(lifetime, "TLS sessions are not resumed; see tls.tickets");
         }
         Mapping tls = Mapping.of("certificates", Mapping.oneOrList(new LinkedHashSet<>(certificates)))
-                .putAll(TlsOptions.check(options, "bind", line, model)).put("profile", TlsOptions.isModern(options) ? "modern" : null)
+                .putAll(TlsOptions.check(options, "bind", line, model))
+                .put("profile", TlsOptions.isModern(options) ? "modern" : null)
                 .put("unknown-names", options.containsKey("strict-sni") ? "strict" : null)
                 .put("tickets", options.containsKey("no-tls-tickets") || lifetime != null ? "off" : null);
         String alpn = options.get("alpn");

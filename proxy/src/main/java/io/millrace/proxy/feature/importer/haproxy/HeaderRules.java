@@ -16,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class HeaderRules {
 
     private static final int MAX_VALUE = 8192;
+    private static final String ONE_VALUE = "(?i)host|(content-)?location|origin|referer";
     private static final Pattern OLD_DELETION = Pattern.compile("\\^([\\w-]+)(:? ?)(?:\\.\\*\\$?)?(:.*)?");
 
     /** The expression of a reqrep or rsprep for one header: parentheses, the name, and the part for the value. */
     private static final Pattern OLD_REPLACEMENT =
             Pattern.compile("\\^?(\\(?)\\^?([\\w-]+)(\\)?):(\\)?)(?:(?: |\\\\s)[*+?]?)?(.*)");
+
+    private static final Pattern REGSUB =
+            Pattern.compile("%\\[(?:re[qs]\\.)?f?hdr\\(([\\w-]+)\\),regsub\\(([^,'\"()]+),([\\w./:-]*),?\\)]");
 
     private final ProxyRule rule;
     private final FormatText format;
@@ -40,6 +44,9 @@ final class HeaderRules {
 
     /** The header that a rule changes only if it is there; otherwise "". */
     static String needsHeader(ProxyRule rule) {
+        if (substitution(rule) != null) {
+            return rule.arg(0);
+        }
         Matcher old = OLD_REPLACEMENT.matcher(rule.arg(0));
         if (rule.action().matches("rspi?(rep|del)") && old.matches()) {
             return old.group(2);
@@ -50,6 +57,17 @@ final class HeaderRules {
                 : "";
     }
 
+    /** The parts of a rule that sets a header of one value to a regsub of itself; null for other rules. */
+    private static @Nullable Matcher substitution(ProxyRule rule) {
+        Matcher regsub = REGSUB.matcher(rule.arg(1));
+        return rule.action().equals("set-header")
+                        && rule.arg(0).matches(ONE_VALUE)
+                        && regsub.matches()
+                        && regsub.group(1).equalsIgnoreCase(rule.arg(0))
+                ? regsub
+                : null;
+    }
+
     /** Changes the state. {@code statuses} limits an edit of responses. */
     void apply(RuleState state, List<String> statuses) {
         if (rule.args().stream().anyMatch(word -> word.length() > MAX_VALUE)) {
@@ -57,6 +75,11 @@ final class HeaderRules {
         } else if (rule.action().matches("(set|add)-header") && rule.arg(1).matches("(t=)?%(Ts|\\[date).*")) {
             out.differs(rule.line(), "the time is not sent; %{time} has it in ISO 8601 form");
             edit(state, statuses, rule.arg(0), true, null);
+            return;
+        }
+        Matcher regsub = substitution(rule);
+        if (regsub != null) {
+            byPattern(state, statuses, rule.arg(0), regsub.group(2), regsub.group(3));
             return;
         }
         switch (rule.action()) {
@@ -120,7 +143,7 @@ final class HeaderRules {
 
     /** HAProxy replaces the whole value once the expression is found in it. */
     private void replace(RuleState state, List<String> statuses, String name, String regex, String template) {
-        if (rule.action().equals("replace-value") && !name.matches("(?i)host|(content-)?location|origin|referer")) {
+        if (rule.action().equals("replace-value") && !name.matches(ONE_VALUE)) {
             throw new Untranslatable("a rule replaces in a whole line, not in each item; use replace-header");
         }
         if (!rule.isOnResponse()

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.TlsAlgorithms;
 import java.util.List;
 import java.util.Map;
@@ -28,22 +28,36 @@ final class TlsOptions {
 
     /** {@code side} is "bind" or "server", as in the names of the global defaults. Returns keys for {@code tls}. */
     static Mapping check(Map<String, String> options, String side, Directive line, HaproxyModel model) {
-        Mapping keys = new Mapping(); for (String name : List.of("ciphers", "ciphersuites", "curves", "ecdhe", "sigalgs", "client-sigalgs")) {
+        Mapping keys = new Mapping();
+        for (String name : List.of("ciphers", "ciphersuites", "curves", "ecdhe", "sigalgs", "client-sigalgs")) {
             Directive source =
                     options.containsKey(name) ? line : model.global().last("ssl-default-" + side + "-" + name);
             if (source != null && isStricter(name, options.getOrDefault(name, source.arg(0)), isModern(options))) {
-                List<String> left = side.equals("bind") ? allowed(name, options.getOrDefault(name, source.arg(0))) : List.of();
-if (left.isEmpty()) { model.out().refusedGuard(source, WHAT_TO_DO); } else { keys.put(name.equals("ciphers") ? name : "curves", left); }
+                List<String> left =
+                        side.equals("bind") ? allowed(name, options.getOrDefault(name, source.arg(0))) : List.of();
+                if (left.isEmpty()) {
+                    model.out().refusedGuard(source, WHAT_TO_DO);
+                } else {
+                    keys.put(name.equals("ciphers") ? name : "curves", left);
+                }
             }
         }
         Directive level = model.global().last("ssl-security-level");
         if (level != null && !level.arg(0).matches("[0-2]")) {
-            model.out().refusedGuard(level, WHAT_TO_DO); } return keys; }
+            model.out().refusedGuard(level, WHAT_TO_DO);
+        }
+        return keys;
+    }
 
-/** What a stricter list leaves of a listener's ciphers or curves. */
-private static List<String> allowed(String option, String value) {
-if (option.equals("ciphers") && !value.matches(".*@SECLEVEL=[3-9].*")) { return TlsAlgorithmLists.ALL.ciphers().stream().filter(cipher -> TlsAlgorithms.allows(value, cipher)).toList(); }
-return option.matches("curves|ecdhe") && value.matches(".*(secp384r1|P-384).*") ? List.of("P-384") : List.of(); }
+    /** What a stricter list leaves of a listener's ciphers or curves. */
+    private static List<String> allowed(String option, String value) {
+        if (option.equals("ciphers") && !value.matches(".*@SECLEVEL=[3-9].*")) {
+            return TlsAlgorithmLists.ALL.ciphers().stream()
+                    .filter(cipher -> TlsAlgorithms.allows(value, cipher))
+                    .toList();
+        }
+        return option.matches("curves|ecdhe") && value.matches(".*(secp384r1|P-384).*") ? List.of("P-384") : List.of();
+    }
 
     private static boolean isStricter(String option, String value, boolean modern) {
         return switch (option) {

@@ -170,7 +170,7 @@ final class VrrpInstances {
             if (peer.args().stream().anyMatch(word -> word.endsWith("_ttl"))) {
                 out.refusedGuard(peer, "its TTL is not checked; add that to the output of `millrace ha keepalived`");
             }
-            vrrp.append("peers", peer.arg(0));
+            vrrp.append("peers", peer.arg(0).replaceFirst("/.*", ""));
         }
         block.ignore("garp_.*|gna_.*|debug|version|native_ipv6|lower_prio_no_advert|higher_prio_send_advert"
                 + "|skip_check_adv_addr|promote_secondaries|kernel_rx_buf_size|linkbeat_use_polling");

@@ -53,8 +53,6 @@ final class TlsRestrictions {
         }
     }
 
-    
-
     static void check(NginxScope scope, String prefix, boolean verifiesPeer, Translation out) {
         Directive ciphers = scope.find(prefix + "_ciphers");
         if (ciphers != null

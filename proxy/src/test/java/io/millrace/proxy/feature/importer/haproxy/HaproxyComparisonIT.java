@@ -43,15 +43,15 @@ class HaproxyComparisonIT {
             "backend a\nserver s @A@\nbackend b\nserver s @B@\nbackend c\nserver s @C@\n";
     private static final int FRONTENDS_PER_FILE = 12;
 
-    private static final Reported FORWARDED = new Reported(
-            "backends get X-Forwarded-For",
-            difference -> difference.aspect().matches("request x-(forwarded-.*|request-id)"));
+    private static final String ALWAYS = "#what-always-differs";
+    private static final Reported FORWARDED =
+            new Reported(ALWAYS, difference -> difference.aspect().matches("request x-(forwarded-.*|request-id)"));
     private static final Reported AMBIGUOUS = new Reported(
-            "gets 400 if it could evade",
+            ALWAYS,
             difference -> difference.millrace().equals("400")
                     && difference.request().target().matches(".*(//|\\.\\.|%).*"));
     private static final Reported LOCAL_HEADERS = new Reported(
-            "Cache-Control",
+            ALWAYS,
             difference -> difference.aspect().equals("response cache-control")
                     && difference.peer().equals("no-cache"));
 
@@ -77,7 +77,7 @@ class HaproxyComparisonIT {
                 requests,
                 AMBIGUOUS,
                 new Reported(
-                        "not in upper case gets 400",
+                        ALWAYS,
                         each -> each.request().method().equals("get")
                                 && each.millrace().equals("400")));
     }

@@ -285,6 +285,7 @@ final class HaproxyFeaturesIT {
                 http-request set-uri %[url,regsub(^/api/,/,)] if METH_GET
                 http-request set-path %[path,regsub(/old,/new)] if METH_PUT
                 http-response replace-header Location ^http://inner/(.*) /\\1 if { res.hdr(location) -m found }
+                http-response set-header Location %[res.hdr(location),regsub(n,ns)] if { res.hdr(location) -m found }
                 http-response replace-header Location ^/in(.*) /out\\1
                 http-response replace-header Set-Cookie (.*) "\\1; Secure"
                 http-response set-header X-Never 1 if { path_beg / } or { hdr(x-a) -m found } or { hdr(server) -m found }
@@ -301,7 +302,7 @@ final class HaproxyFeaturesIT {
                     .containsEntry("request x-inner-own", "1")
                     .containsEntry("request host", "a.test")
                     .containsEntry("request x-a", "$c-127.0.0.1")
-                    .containsEntry("response location", "/out")
+                    .containsEntry("response location", "/outs")
                     .containsEntry("response set-cookie", "a=1; Secure");
             assertThat(site.observe(get("/w?q").withHost("www.a.test")))
                     .containsEntry("response location", "https://a.test/w?q");

@@ -47,7 +47,7 @@ final class KeepalivedImportTest {
     void theGeneratedKeepalivedFileHasTheEffectiveValuesOfTheSource() throws Exception {
         Config config = Imports.valid(
                 directory,
-                imported(INSTANCE.formatted("web", 120, "unicast_peer {\n192.0.2.2\n}", "192.0.2.10/24 dev eth0")));
+                imported(INSTANCE.formatted("web", 120, "unicast_peer {\n192.0.2.2/24\n}", "192.0.2.10/24 dev eth0")));
         HaConfig ha = HaConfig.of(config);
         assertThat(KeepalivedFile.generate(ha.vrrp(), config.admin()))
                 .contains("interface eth0\n", "virtual_router_id 51\n", "priority 120\n", "advert_int 1\n")
