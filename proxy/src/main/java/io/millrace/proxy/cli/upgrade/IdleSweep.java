@@ -27,7 +27,7 @@ final class IdleSweep {
         List<DownstreamConnection> idle = new ArrayList<>();
         worker.connections().forEach(connection -> {
             ConnectionStatus status = connection.status();
-            long bytes = status.receivedBytes() + status.sentBytes();
+            long bytes = status.receivedBytes() + status.sentBytes() + connection.bufferedBytesSent();
             Seen last =
                     seen.getOrDefault(connection, new Seen(bytes, limits.grace().toNanos()));
             Seen now = bytes == last.bytes() ? last : new Seen(bytes, limits.closeAtNanos(elapsedNanos));

@@ -45,6 +45,11 @@ public abstract class DownstreamConnection implements MemoryHolder {
     /** Follows {@link #drainForUpgrade} after the grace period: takes no further request. Called repeatedly. */
     public void refuseNewRequests() {}
 
+    /** How much of its buffered request bodies the backends have taken. The client is silent meanwhile. */
+    public long bufferedBytesSent() {
+        return 0;
+    }
+
     public boolean overQuic() {
         return false;
     }

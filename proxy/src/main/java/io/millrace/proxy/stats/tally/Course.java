@@ -64,6 +64,8 @@ public final class Course {
 
     /** The body has been buffered, which counts as receiving the request and not as time in the queue. */
     public void buffered(long nowNanos) {
+        endpoint = null;
+        connectNanos = NOT_REACHED;
         begunNanos = nowNanos;
     }
 

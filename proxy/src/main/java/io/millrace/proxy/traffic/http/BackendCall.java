@@ -7,7 +7,6 @@ import io.millrace.proxy.backend.pool.LoadReporter;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.PoolTimeouts;
-import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
@@ -76,6 +75,12 @@ public final class BackendCall {
     private boolean retriesConnects = true;
     private boolean queues = true;
 
+    /** Whether the request has been edited, and counts in its pool's load. */
+    private boolean searched;
+
+    /** Whether the body skips the route's buffering, provided that its first connection is HTTP/2. */
+    private boolean assumesGrpc;
+
     BackendCall(Exchange exchange) {
         this.worker = exchange.http.worker();
         this.exchange = exchange;
@@ -112,19 +117,21 @@ public final class BackendCall {
     /** The session and the hash key are read from {@code unedited}, which is the request's head unless it is a fetch. */
     void begin(Pool chosen, RequestHead unedited, long nowNanos) {
         Buffering policy = request.plan().forwarding().buffering();
-        // Any client can claim gRPC, so only a pool that can carry it gets a stream.
-        if (policy == null
-                || policy.requestBytes() == 0
-                || downstream.requestComplete()
-                || (mayUseHttp2(chosen) && speaksGrpc())) {
+        boolean buffers = policy != null && policy.requestBytes() > 0 && !downstream.requestComplete();
+        assumesGrpc = buffers && mayStreamGrpc(chosen);
+        if (buffers && !assumesGrpc) {
+            pool = chosen;
+            recorder.pool(chosen);
+            beginBuffering();
+        } else {
             beginSearch(chosen, unedited, nowNanos);
-            return;
         }
-        pool = chosen;
+    }
+
+    private void beginBuffering() {
         state = State.BUFFERING;
-        recorder.pool(chosen);
-        sender.openBuffer(policy);
-        exchange.tap.waitFor("request_body", chosen);
+        sender.openBuffer(Objects.requireNonNull(request.plan().forwarding().buffering()));
+        exchange.tap.waitFor("request_body", pool());
         exchange.armIdle();
         if (head().expectContinue()) {
             head().dropExpect();
@@ -132,9 +139,24 @@ public final class BackendCall {
         }
     }
 
-    private static boolean mayUseHttp2(Pool pool) {
-        return pool.upstreamProtocol() == UpstreamProtocol.H2
-                || (pool.upstreamProtocol() == UpstreamProtocol.AUTO && pool.tlsOrNull() != null);
+    /** gRPC-Web also runs over HTTP/1.1, where each call would cost a connection in {@link #bufferInstead}. */
+    private boolean mayStreamGrpc(Pool chosen) {
+        return switch (chosen.upstreamProtocol()) {
+            case H1 -> false;
+            case H2 -> speaksGrpc();
+            case AUTO -> chosen.tlsOrNull() != null && speaksGrpc() && !FieldLines.isGrpcWeb(head());
+        };
+    }
+
+    /** Any client can claim gRPC. The connection is closed, because even an unused one can hold a backend's worker. */
+    private void bufferInstead(UpstreamStream http1) {
+        http1.cancel();
+        exchange.tap.finishStep("not_http2");
+        passage.end();
+        load.end();
+        sampling.end();
+        search.releaseSlot();
+        beginBuffering();
     }
 
     /** Whether the body is being read, and no endpoint has been picked. */
@@ -148,13 +170,20 @@ public final class BackendCall {
         exchange.tap.finishStep(null);
         exchange.arm(PoolTimeouts.NEVER.toNanos());
         recorder.course().buffered(nowNanos);
-        beginSearch(nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS ? pool() : pool().active(), head(), nowNanos);
+        Pool current = nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS ? pool() : pool().active();
+        if (searched) {
+            state = State.SEARCHING;
+            search.againIn(current);
+        } else {
+            beginSearch(current, head(), nowNanos);
+        }
     }
 
     private void beginSearch(Pool chosen, RequestHead unedited, long nowNanos) {
         RequestHead head = request.head();
         pool = chosen;
         state = State.SEARCHING;
+        searched = true;
         upgradeRequested = head.upgradeRequested();
         receiver.begin();
         recorder.pool(chosen);
@@ -283,6 +312,13 @@ public final class BackendCall {
     /** The search has found a way: the request's head goes out over it, not flushed yet. */
     void onFound(UpstreamStream taken) {
         search.endRetry();
+        if (assumesGrpc) {
+            assumesGrpc = false;
+            if (!taken.multiplexed()) {
+                bufferInstead(taken);
+                return;
+            }
+        }
         upstream = taken;
         state = State.SENT;
         passage.requests(EndpointErrors.pathHash(request.head()));
@@ -492,12 +528,12 @@ public final class BackendCall {
 
     /** Gives up the search and the connection, which {@code reuse} keeps for the next request. Harmless when idle. */
     void stop(boolean reuse) {
-        boolean searched = state != State.IDLE && state != State.BUFFERING;
         state = State.IDLE;
         sender.closeBuffer();
         if (!searched) {
             return;
         }
+        searched = false;
         sampling.end();
         sentBody.drop();
         repeats.stopWaiting();

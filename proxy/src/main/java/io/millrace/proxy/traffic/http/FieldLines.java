@@ -13,6 +13,7 @@ public final class FieldLines {
 
     private static final byte[] CONTENT_TYPE = ascii("content-type");
     private static final byte[] GRPC = ascii("application/grpc");
+    private static final byte[] GRPC_WEB = ascii("application/grpc-web");
 
     private static final int CRLF = '\r' << 8 | '\n';
 
@@ -65,11 +66,19 @@ public final class FieldLines {
 
     /** Whether the content of a message is that of gRPC. */
     public static boolean isGrpc(Head head) {
+        return contentTypeStartsWith(head, GRPC);
+    }
+
+    static boolean isGrpcWeb(Head head) {
+        return contentTypeStartsWith(head, GRPC_WEB);
+    }
+
+    private static boolean contentTypeStartsWith(Head head, byte[] prefix) {
         for (int field = 0; field < head.fieldCount(); field++) {
             if (isNamed(CONTENT_TYPE, head, field)) {
                 int from = head.valueStart(field);
-                int to = Math.min(head.valueEnd(field), from + GRPC.length);
-                return sameName(GRPC, head.bytes(), from, to);
+                int to = Math.min(head.valueEnd(field), from + prefix.length);
+                return sameName(prefix, head.bytes(), from, to);
             }
         }
         return false;

@@ -103,6 +103,10 @@ final class RequestBuffer implements Spool.Listener {
         return sent;
     }
 
+    long sentBytes() {
+        return spool.position();
+    }
+
     /** Whether it keeps the body for retries, in place of {@link SentBody}. */
     boolean keepsBody() {
         return spool.rewindable();

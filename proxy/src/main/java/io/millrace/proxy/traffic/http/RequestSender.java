@@ -55,6 +55,11 @@ public final class RequestSender {
         }
     }
 
+    /** How much of a buffered body the current attempt has sent; 0 without one. */
+    public long bufferedBytesSent() {
+        return buffer == null ? 0 : buffer.sentBytes();
+    }
+
     void closeBuffer() {
         if (buffer != null) {
             buffer.close();

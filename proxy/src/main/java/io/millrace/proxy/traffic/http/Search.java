@@ -420,13 +420,18 @@ final class Search implements EndpointSlot.Waiter {
 
     @Override
     public void onPickAgain(Pool current) {
+        againIn(current);
+        exchange.sendRest();
+    }
+
+    /** As {@link #again}, in this version of the pool. */
+    void againIn(Pool current) {
         queued = false;
         if (current != pool) {
             lost = null;
             exchange.moveTo(current);
         }
         again();
-        exchange.sendRest();
     }
 
     @Override

@@ -571,6 +571,11 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     }
 
     @Override
+    public long bufferedBytesSent() {
+        return exchange.sender().bufferedBytesSent();
+    }
+
+    @Override
     public void abort() {
         if (resting() && pending == null && !hasUnsent()) {
             close();

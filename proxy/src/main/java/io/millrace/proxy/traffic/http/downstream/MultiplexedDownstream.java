@@ -155,4 +155,11 @@ abstract class MultiplexedDownstream extends HttpDownstream {
     public final void captureRunning() {
         forEachRequest(MultiplexedRequest::captureRunning);
     }
+
+    @Override
+    public final long bufferedBytesSent() {
+        long[] sum = {0};
+        forEachRequest(request -> sum[0] += request.bufferedBytesSent());
+        return sum[0];
+    }
 }

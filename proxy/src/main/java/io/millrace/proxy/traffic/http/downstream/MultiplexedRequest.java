@@ -572,6 +572,10 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         exchange.captureRunning();
     }
 
+    long bufferedBytesSent() {
+        return sender.bufferedBytesSent();
+    }
+
     private void tunnelEnded() {
         exchange.tunnelEnded(Objects.requireNonNull(relay));
     }

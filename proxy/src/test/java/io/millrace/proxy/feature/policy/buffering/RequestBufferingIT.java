@@ -15,10 +15,15 @@ import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireRequest;
 import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.testing.tls.TlsClients;
+import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -217,6 +222,44 @@ final class RequestBufferingIT extends BufferingFixture {
             }
             assertThat(upload(random(3 * MIB), "").status()).isEqualTo(200);
             assertSame(backend.calls().get(3).body(), random(3 * MIB));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"application/grpc, 2", "application/grpc-web+proto, 1"})
+    void aClaimOfGrpcHoldsNoEndpointThatNegotiatesHttp1(String type, int connections) throws Exception {
+        poolKeys = "limits: { per-endpoint: 1 }, tls: { server-name: a.example, ca: '%s' }"
+                .formatted(Certificates.writeAuthority(directory, "ca", Certificates.authority()));
+        SSLContext tls = TlsClients.context(
+                Certificates.ecdsa("a.example").toKeyManagerFactory().getKeyManagers());
+        try (RecordingBackend backend = RecordingBackend.startTls(tls, respondWith(() -> Answers.ok("app")))) {
+            node = TestNode.start(1, file("rewrite: { prefix: /v2/ }", backend.address()));
+            try (RawClient slow = node.connect()) {
+                slow.sendSeen(POST + "Content-Type: " + type + "\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n");
+                assertThat(node.exchange(GET).text()).isEqualTo("app");
+                assertThat(slow.exchange("2\r\ncd\r\n0\r\n\r\n").text()).isEqualTo("app");
+            }
+            assertThat(requests).extracting(WireRequest::text).containsExactly("", "abcd");
+            assertThat(requests.get(1).target()).isEqualTo("/v2/");
+            assertThat(requests.get(1).fields().one("Content-Length")).isEqualTo("4");
+            assertThat(backend.connections()).hasSize(connections);
+        }
+    }
+
+    @Test
+    void aRefusedStreamIsSentAgainWhole() throws Exception {
+        poolKeys = "upstream-protocol: h2";
+        AtomicBoolean refused = new AtomicBoolean();
+        try (Http2Backend backend = Http2Backend.start(call -> {
+            if (refused.getAndSet(true)) {
+                call.ok("app");
+            } else {
+                call.reset(Http2Error.REFUSED_STREAM);
+            }
+        })) {
+            node = TestNode.start(file("", backend.address()));
+            assertThat(upload(random(3 * MIB), "").status()).isEqualTo(200);
+            assertSame(backend.calls().get(1).body(), random(3 * MIB));
         }
     }
 }
