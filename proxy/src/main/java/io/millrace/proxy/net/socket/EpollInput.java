@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.socket;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.epoll.Native;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -135,13 +136,8 @@ final class EpollInput {
                 takeInNextRound();
                 break;
             }
-            got = receive();
-            if (got > 0) {
-                told = true;
-                share.worker.memory().noteRead(got);
-                socket.countReceived(got);
-                socket.handler().onData(share.in);
-            }
+            got = receiveAndPass();
+            told |= got > 0;
         }
         if ((told || turnOwed) && socket.healthy()) {
             turnOwed = false;
@@ -166,16 +162,34 @@ final class EpollInput {
         return mayTake() && splice == null;
     }
 
+    private int receiveAndPass() {
+        ByteBuf own = moreMayFollow && leftover == null ? socket.handler().readBufferOrNull() : null;
+        ByteBuf in = own == null ? share.in : own;
+        try {
+            int got = receive(in, own == null ? readBytes : own.capacity());
+            if (got > 0) {
+                share.worker.memory().noteRead(got);
+                socket.countReceived(got);
+                socket.handler().onData(in);
+            }
+            return got;
+        } finally {
+            if (own != null) {
+                own.release();
+            }
+        }
+    }
+
     /** The number of bytes that came in, 0 when there are none, -1 when there will never be any. */
-    private int receive() {
+    private int receive(ByteBuf in, int atMost) {
         if (leftover != null) {
             return receiveLeftover();
         }
         try {
-            int got = allRead ? -1 : share.receive(socket.descriptor(), readBytes);
-            moreMayFollow = got == readBytes || urgentData && got > 0;
+            int got = allRead ? -1 : share.receive(socket.descriptor(), in, atMost);
+            moreMayFollow = got == atMost || urgentData && got > 0;
             ready = moreMayFollow || readToTheEnd;
-            allRead = finAlone && got > 0 && got < readBytes && !urgentData;
+            allRead = finAlone && got > 0 && got < atMost && !urgentData;
             return got;
         } catch (IOException | NotYetConnectedException e) {
             breakOff(e);

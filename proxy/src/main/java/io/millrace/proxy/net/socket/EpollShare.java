@@ -93,14 +93,18 @@ final class EpollShare implements AutoCloseable {
 
     /** Receives into {@link #in}: the number of bytes, 0 when there are none now, or -1 at the end of the input. */
     int receive(SocketDescriptor socket, int bytes) throws IOException {
+        return receive(socket, in, bytes);
+    }
+
+    int receive(SocketDescriptor socket, ByteBuf into, int bytes) throws IOException {
         int received;
-        if (in.hasMemoryAddress()) {
-            received = socket.calls().recvAddress(in.memoryAddress(), 0, bytes);
+        if (into.hasMemoryAddress()) {
+            received = socket.calls().recvAddress(into.memoryAddress(), 0, bytes);
         } else {
-            ByteBuffer view = in.internalNioBuffer(0, bytes);
+            ByteBuffer view = into.internalNioBuffer(0, bytes);
             received = socket.calls().recv(view, view.position(), view.limit());
         }
-        in.setIndex(0, Math.max(received, 0));
+        into.setIndex(0, Math.max(received, 0));
         return received;
     }
 

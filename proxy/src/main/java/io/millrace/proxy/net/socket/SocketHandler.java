@@ -17,6 +17,14 @@ public interface SocketHandler {
      */
     void onData(ByteBuf in);
 
+    /**
+     * An empty direct buffer that the next read may fill, so that a handler that keeps the bytes need not copy them; null
+     * for none. A socket asks only while bytes come in bulk, or never. Ownership: the socket releases it.
+     */
+    default ByteBuf readBufferOrNull() {
+        return null;
+    }
+
     /** The bytes of this turn have all been told; time to flush what was written because of them. */
     void onTurnEnd();
 

@@ -43,6 +43,11 @@ final class RequestBuffer implements Spool.Listener {
         return spool.full();
     }
 
+    @Nullable
+    ByteBuf room(long atMost) {
+        return spool.room(atMost);
+    }
+
     void onData(ByteBuf source, int bytes) {
         spool.append(source, bytes);
         advance();
@@ -135,8 +140,8 @@ final class RequestBuffer implements Spool.Listener {
 
     private boolean trySendPiece() {
         long repeatedBytes = stagedBytes - spool.position();
-        ByteBuf piece = spool.take(
-                (int) Math.min(StreamedBody.MAX_PIECE_BYTES, repeatedBytes > 0 ? repeatedBytes : Long.MAX_VALUE));
+        ByteBuf piece =
+                spool.take(repeatedBytes > 0 ? (int) Math.min(repeatedBytes, Integer.MAX_VALUE) : Integer.MAX_VALUE);
         if (piece == null) {
             return false;
         }

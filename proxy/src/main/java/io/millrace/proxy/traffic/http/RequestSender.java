@@ -143,6 +143,11 @@ public final class RequestSender {
         }
     }
 
+    /** The buffer's own memory for reading some of the next {@code bytes} of the body; null if they are to be copied. */
+    public @Nullable ByteBuf readBuffer(long bytes) {
+        return buffer != null && call.buffering() && bytes > 0 ? buffer.room(bytes) : null;
+    }
+
     /** Counts body bytes that the kernel has spliced. */
     public void requestSpliced(long bytes) {
         exchange.moved();

@@ -77,6 +77,15 @@ public final class Spool extends Deadline {
         useFile();
     }
 
+    /**
+     * Free space at its end, which {@link #append} takes without a copy once it is filled; null if memory is short.
+     * Ownership: the caller's.
+     */
+    public @Nullable ByteBuf room(long atMost) {
+        boolean plentiful = !full() && memory.bodyBytes(file != null) >= SpoolFile.EXTENT_BYTES;
+        return plentiful ? blocks.room((int) Math.min(atMost, SpoolFile.EXTENT_BYTES)) : null;
+    }
+
     /** All bytes ever appended. */
     public long length() {
         return blocks.end();
@@ -277,7 +286,7 @@ public final class Spool extends Deadline {
     public void close() {
         closed = true;
         worker.cancelDeadline(this);
-        blocks.dropBefore(length());
+        blocks.clear();
         dropAhead();
         memory.orphanedBytes += busyBytes;
         if (file != null && busyBytes == 0) {

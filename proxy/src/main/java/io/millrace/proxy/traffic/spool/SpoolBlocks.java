@@ -32,16 +32,35 @@ final class SpoolBlocks {
         return end - start;
     }
 
+    ByteBuf room(int atMost) {
+        ByteBuf last = writableBlock(atMost);
+        return last.retainedSlice(last.writerIndex(), Math.min(atMost, last.writableBytes()))
+                .clear();
+    }
+
+    private ByteBuf writableBlock(int bytesIfNew) {
+        if (blocks.isEmpty() || !blocks.getLast().isWritable()) {
+            blocks.add(memory.allocate(Math.max(MIN_BLOCK_BYTES, bytesIfNew)));
+        }
+        return blocks.getLast();
+    }
+
+    private static boolean isRoomOf(ByteBuf block, ByteBuf source) {
+        return block.hasMemoryAddress()
+                && source.hasMemoryAddress()
+                && source.memoryAddress() + source.readerIndex() == block.memoryAddress() + block.writerIndex();
+    }
+
     void append(ByteBuf source, int bytes) {
         for (int left = bytes; left > 0; ) {
-            ByteBuf last = blocks.peekLast();
-            if (last == null || !last.isWritable()) {
-                long wanted = Math.max(MIN_BLOCK_BYTES, Math.max(left, length()));
-                last = memory.allocate((int) Math.min(MAX_BLOCK_BYTES, wanted));
-                blocks.add(last);
-            }
+            ByteBuf last = writableBlock((int) Math.min(MAX_BLOCK_BYTES, Math.max(left, length())));
             int copied = Math.min(left, last.writableBytes());
-            last.writeBytes(source, copied);
+            if (isRoomOf(last, source)) {
+                last.writerIndex(last.writerIndex() + copied);
+                source.skipBytes(copied);
+            } else {
+                last.writeBytes(source, copied);
+            }
             end += copied;
             left -= copied;
         }
@@ -69,6 +88,12 @@ final class SpoolBlocks {
                 memory.free(blocks.removeFirst());
             }
         }
+    }
+
+    void clear() {
+        blocks.forEach(memory::free);
+        blocks.clear();
+        start = end;
     }
 
     int heldBytes() {

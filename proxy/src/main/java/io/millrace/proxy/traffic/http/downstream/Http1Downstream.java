@@ -191,6 +191,11 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     }
 
     @Override
+    public ByteBuf readBufferOrNull() {
+        return inExchange() && pending == null ? exchange.sender().readBuffer(stream.body.remaining()) : null;
+    }
+
+    @Override
     public void onTurnEnd() {
         stream.onTurnEnd();
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.buffering;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Answers;
@@ -21,6 +22,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
@@ -77,6 +79,19 @@ final class RequestBufferingIT extends BufferingFixture {
             assertThat(node.exchange(GET).text()).isEqualTo("app");
             assertThat(app.connections()).hasSize(1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {40_000, MIB, 9 * MIB + 1})
+    void largeBodiesOfKnownLengthStayApartOnOneConnection(int bytes) throws Exception {
+        start("");
+        String request = POST + "Content-Length: " + bytes + "\r\n\r\n" + new String(random(bytes), ISO_8859_1);
+        try (RawClient client = node.connect()) {
+            client.send(request + request).halfClose();
+            assertThat(List.of(client.response().text(), client.response().text()))
+                    .containsOnly("app");
+        }
+        assertThat(requests).hasSize(2).allSatisfy(each -> assertSame(each.body(), random(bytes)));
     }
 
     @Test
