@@ -116,7 +116,7 @@ final class IncludeTest {
             admin: {}                                                             | other keys belong in main.yaml
             include: more.yaml                                                    | other keys belong in main.yaml
             a-secret                                                              | wrong type (expected: keys listeners, pools)
-            listeners: { name: web, bind: 81, protocol: http, pool: a }           | first on line 3 of main.yaml
+            listeners: { name: web, bind: 81, protocol: http, pool: a }           | line 3 of main.yaml; to add routes
             listeners: { name: b, bind: 8080, protocol: http, pool: a }           | taken on line 3 of main.yaml
             listeners: { name: wbe, routes: { pool: a } }                         | did you mean "web"
             listeners: { name: web, max-body: 1k }                                | the listener on line 3 of main.yaml
@@ -164,6 +164,51 @@ final class IncludeTest {
                 .singleElement()
                 .asString()
                 .contains("sites/a.yaml:1:", "routes[0] on line 3 of main.yaml");
+    }
+
+    @Test
+    void aSiteThatTakesTheRequestsOfAGuardedRouteIsReported() throws IOException {
+        write(
+                "main.yaml",
+                MAIN.replace(
+                        "http", "http, routes: { match: { path: /admin }, access: { allow: 10.0.0.1 }, pool: a }"));
+        assertThat(lines(valid().warnings()))
+                .singleElement()
+                .asString()
+                .contains("main.yaml:3:", "bypasses", "line 1 of sites/a.yaml");
+    }
+
+    @Test
+    void aPathThatSeemsToStartAtItsSiteIsReported() throws IOException {
+        String site = "listeners: { name: web, routes: { static: { root: '%s' } } }";
+        for (String root : List.of(".", "./", "..")) {
+            write("sites/b.yaml", site.formatted(root));
+            assertThat(problems()).singleElement().asString().contains("sites/b.yaml:1:", "start at the main file");
+        }
+        write("public/index.html", "main");
+        for (String root : List.of(directory.toString(), "public")) {
+            write("sites/b.yaml", site.formatted(root));
+            assertThat(valid().warnings()).isEmpty();
+        }
+        write("sites/public/index.html", "site");
+        assertThat(lines(valid().warnings())).singleElement().asString().contains("is public, not sites/public");
+    }
+
+    @Test
+    void aRefusedAdditionCausesNoFalseProblemInTheMainFile() throws IOException {
+        write("main.yaml", MAIN.replace("http", "https"));
+        write("sites/b.yaml", "listeners: { name: web, tls: { certificates: b.pem, client-auth: { ca: ca.pem } } }");
+        assertThat(problems()).singleElement().asString().contains("sites/b.yaml:1:", "client-auth");
+    }
+
+    @Test
+    void hintsAtQuotesForAPatternAndAtTheMainFileForASite() throws IOException {
+        write("main.yaml", MAIN.replace("*", "*.{yaml,yml}"));
+        assertThat(problems()).singleElement().asString().contains("a pattern with { } inside [ ] needs quotes");
+        for (String text : List.of(site("a"), "pools: { name: a, endpoints: 127.0.0.1:1 }")) {
+            main = write("sites/a.yaml", text);
+            assertThat(problems().get(0)).contains("expected: the main file");
+        }
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 /**
  * A main file and its includes as one YAML tree. Each node keeps its own file and line.
  *
- * @param root null if a file cannot be read or parsed, because checks of the rest would report false problems
+ * @param root null if a file cannot be read, parsed or merged, because further checks would report false problems
  * @param patterns as the main file lists them, with variables expanded
  */
 @NullMarked
@@ -50,8 +50,12 @@ public record ConfigDocument(@Nullable Node root, List<Located<String>> patterns
                             () -> Optional.ofNullable(parseFile(file.bytes(), null, reading)))
                     .ifPresent(roots::add);
         }
-        return new ConfigDocument(
-                reading.clean() ? new FileMerger(editor, reading).merge(root, roots) : null, patterns, files);
+        Node merged = reading.clean() ? new FileMerger(editor, reading).merge(root, roots) : null;
+        ConfigDocument document = new ConfigDocument(reading.clean() ? merged : null, patterns, files);
+        if (merged != null && !reading.clean()) {
+            document.refuseFalseSpaces(main, reading);
+        }
+        return document;
     }
 
     private static @Nullable Node parseFile(byte[] bytes, @Nullable Section expected, Reading reading) {

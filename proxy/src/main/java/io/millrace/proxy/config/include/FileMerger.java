@@ -72,7 +72,12 @@ final class FileMerger {
             } else {
                 List<Node> parts = new ArrayList<>(List.of(listener));
                 listeners.add(parts);
-                byName.putIfAbsent(name(listener), parts);
+                List<Node> first = name(listener).isEmpty() ? null : byName.putIfAbsent(name(listener), parts);
+                if (first != null) {
+                    String expected = "once; first on " + reading.lineOf(tree.spot(first.get(0)))
+                            + "; to add routes to it, leave out bind and protocol";
+                    reading.refuse(tree.spot(listener), new Refused("duplicate name", expected), name(listener));
+                }
             }
         }
         for (Node addition : additions) {
@@ -82,11 +87,12 @@ final class FileMerger {
                         ? new Refused("unknown listener", "its bind and protocol in one of the files")
                         : Refused.unknown("listener", byName.keySet());
                 reading.refuse(tree.spot(addition), unknown, name(addition));
-            } else if (checkAddition(addition, parts.get(0))) {
+            } else {
+                checkAddition(addition, parts.get(0));
                 parts.add(addition);
             }
         }
-        return listeners.stream().map(this::listener).toList();
+        return reading.clean() ? listeners.stream().map(this::listener).toList() : List.of();
     }
 
     private String name(Node listener) {
@@ -100,11 +106,11 @@ final class FileMerger {
                 : "";
     }
 
-    private boolean checkAddition(Node addition, Node definition) {
+    private void checkAddition(Node addition, Node definition) {
         String where = "on " + reading.lineOf(tree.spot(definition));
-        boolean valid = checkKeys(addition, List.of(NAME, ROUTES, TLS), "to the listener " + where);
+        checkKeys(addition, List.of(NAME, ROUTES, TLS), "in a route, or in the listener " + where);
         for (Node tls : tree.values(List.of(addition), TLS)) {
-            valid &= checkKeys(tls, TLS_KEYS, "to the listener " + where);
+            checkKeys(tls, TLS_KEYS, "in the listener " + where);
         }
         for (Node routes : tree.values(List.of(addition), ROUTES)) {
             for (NodeTuple entry : tree.entries(definition)) {
@@ -114,11 +120,9 @@ final class FileMerger {
                             tree.spot(routes),
                             "routes beside the " + key + " of the listener " + where
                                     + " (expected: one of them; a route without match serves the rest)");
-                    valid = false;
                 }
             }
         }
-        return valid;
     }
 
     private Node listener(List<Node> parts) {
@@ -160,15 +164,14 @@ final class FileMerger {
         return NodeKind.text(node) ? TreeEditor.text(node) : node;
     }
 
-    private boolean checkKeys(Node mapping, List<String> allowed, String othersBelong) {
+    private void checkKeys(Node mapping, List<String> allowed, String othersBelong) {
         Spot spot = tree.spot(mapping);
         String keys = String.join(", ", allowed);
         if (!NodeKind.mapping(mapping)) {
             // The value is not quoted, because a wide pattern may have matched a private key or a token.
             reading.refuse(spot, "wrong type (expected: keys " + keys + ")");
-            return false;
+            return;
         }
-        boolean valid = true;
         Set<String> seen = new HashSet<>();
         for (NodeTuple entry : tree.entries(mapping)) {
             String key = TreeEditor.text(entry.getKeyNode());
@@ -179,8 +182,6 @@ final class FileMerger {
                     ? new Refused("duplicate key", "once")
                     : new Refused("unexpected key", keys + "; other keys belong " + othersBelong);
             reading.refuse(Spot.of(entry.getKeyNode(), spot.path()), refused.message(key));
-            valid = false;
         }
-        return valid;
     }
 }

@@ -21,6 +21,7 @@ final class QuotingHints {
                     "[\\s,\\[]\\*([:.\\s,]|$)", "a value that starts with * needs quotes: \"*:80\", \"*.example.com\""),
             new Hint("[\\s,\\[][^\\s\"',\\[]*\\$\\{", "a variable inside [ ] or { } needs quotes: \"${PORT}\""),
             new Hint("([\\s,]|\\s\\[):[0-9:]", "a value that starts with : needs quotes: \":80\", \"::1\""),
+            new Hint("\\[[^\"'{]*[./*]\\{", "a pattern with { } inside [ ] needs quotes: \"sites/*.{yaml,yml}\""),
             new Hint(":\\s+%", "a value that starts with % needs quotes: '%{client}'"),
             new Hint("^[\\s-]*+[a-z-]++:[^\\s]", "a key needs a space after its colon"));
 

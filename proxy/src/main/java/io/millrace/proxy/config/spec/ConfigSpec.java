@@ -114,6 +114,7 @@ public final class ConfigSpec {
 
     /** A node that only runs the traffic manager needs neither listeners nor pools. */
     public static void checkRequired(Values root, Spot spot, Reading reading) {
+        IncludeSpec.hintAtMainFile(root, reading);
         if (root.says(IncludeSpec.KEY) && root.says(LISTENERS) && !root.says(POOLS)) {
             CrossChecks.present(root.items(LISTENERS)).stream()
                     .flatMap(listener -> poolsOf(listener.value()))

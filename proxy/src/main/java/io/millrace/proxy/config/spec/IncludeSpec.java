@@ -36,6 +36,23 @@ public final class IncludeSpec {
         return PolicySpec.actionKeys().stream().map(Key::name).toList();
     }
 
+    /** Explains the errors of a file that only adds routes or pools, and was read without its main file. */
+    static void hintAtMainFile(Values root, Reading reading) {
+        boolean onlyAdds = root.says(ConfigSpec.LISTENERS)
+                ? CrossChecks.present(root.items(ConfigSpec.LISTENERS)).stream()
+                        .map(Located::value)
+                        .anyMatch(listener -> listener.says(ListenerSpec.NAME)
+                                && !listener.says(ListenerSpec.BIND)
+                                && !listener.says(ListenerSpec.PROTOCOL))
+                : root.says(ConfigSpec.POOLS);
+        if (onlyAdds
+                && ConfigSpec.ROOT.keys().stream()
+                        .filter(root::says)
+                        .allMatch(List.of(ConfigSpec.LISTENERS, ConfigSpec.POOLS)::contains)) {
+            reading.refuseFile("looks like an included file (expected: the main file, whose include names this one)");
+        }
+    }
+
     /** A listener may have no routes before the first site is added, and after the last is removed. */
     static Values allowingNoRoutes(Values root, Reading reading) {
         if (!root.says(KEY) || root.of(ConfigSpec.LISTENERS) == null) {

@@ -1,12 +1,15 @@
 package io.millrace.proxy.config.value;
 
 import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.ScalarType;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.ValueType;
 import io.millrace.proxy.config.schema.Variables;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Map;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
@@ -29,13 +32,35 @@ public final class FileType implements ValueType<FileRef> {
             reading.warn(spot, "${...} stays as written: in a file path, a variable is expanded only at the start");
         }
         try {
-            return name == null ? null : new FileRef(reading.beside(name), reading.origin(spot));
+            return name == null ? null : new FileRef(resolve(name, spot, reading), reading.origin(spot));
         } catch (InvalidPathException unmappable) {
             reading.refuse(
                     spot,
                     "file name that this locale cannot encode (expected: ASCII, or a UTF-8 locale such as LC_ALL=C.UTF-8)");
             return null;
         }
+    }
+
+    /** The author of an included file may expect a path to start at that file. Then {@code root: .} would publish keys. */
+    private static Path resolve(String name, Spot spot, Reading reading) {
+        Path path = reading.beside(name);
+        if (spot.file().equals(reading.currentFile())) {
+            return path;
+        }
+        Path used = path.toAbsolutePath().normalize();
+        Path sibling =
+                Path.of(spot.file()).resolveSibling(name).toAbsolutePath().normalize();
+        if (used.equals(sibling)) {
+            return path;
+        }
+        String message = Refused.quoted(name) + " is " + Refused.printable(used + ", not " + sibling)
+                + ", because relative paths start at the main file";
+        if (reading.beside("").toAbsolutePath().normalize().startsWith(used)) {
+            reading.refuse(spot, message + " (expected: a directory without the main file, or an absolute path)");
+        } else if (Files.exists(sibling)) {
+            reading.warn(spot, message);
+        }
+        return path;
     }
 
     @Override

@@ -1,12 +1,13 @@
 package io.millrace.proxy.lab.site;
 
-/** The file of a node. Timers are shortened so that the site settles within seconds. */
+/** The files of a node. Timers are shortened so that the site settles within seconds. */
 final class SiteConfig {
     static final String HOST = "www.example.test";
     static final int BURST = 20;
     static final int RELAY_PORT = 7000;
 
-    private static final String FILE = """
+    static final String MAIN = """
+            include: [ $NAME-sites/*.yaml ]
             node: { name: $NAME, workers: 2, state-dir: "$DISK/state", shutdown-grace: 15s }
             admin: { bind: "$ADDRESS:9900" }
             cluster:
@@ -26,6 +27,11 @@ final class SiteConfig {
                 buffering: on
                 tls: { acme: [ www.example.test ] }
                 access-log: { to: "$DISK/access.log", max-size: 16MiB, keep: 1 }
+            """;
+
+    static final String SHOP = """
+            listeners:
+              - name: web
                 routes:
                   - name: pages
                     match: { path: /pages }
@@ -71,8 +77,8 @@ final class SiteConfig {
     }
 
     /** The file that a reload of this kind brings. */
-    static String text(SiteNode node, int revision, Kind reload) {
-        String good = FILE.replace("$NAME", node.name)
+    static String text(String template, SiteNode node, int revision, Kind reload) {
+        String good = template.replace("$NAME", node.name)
                 .replace("$ADDRESS", node.address)
                 .replace("$FORWARDED", node.forwardedAddress())
                 .replace("$DISK", node.disk.path().toString())

@@ -57,7 +57,9 @@ final class SiteNode implements Closeable {
     }
 
     void write(Kind reload) throws IOException {
-        Files.writeString(file, SiteConfig.text(this, revision, reload));
+        Path sites = Files.createDirectories(file.resolveSibling(name + "-sites"));
+        Files.writeString(file, SiteConfig.text(SiteConfig.MAIN, this, revision, reload));
+        Files.writeString(sites.resolve("shop.yaml"), SiteConfig.text(SiteConfig.SHOP, this, revision, reload));
     }
 
     String forwardedAddress() {
