@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.forwarding;
 import io.millrace.healthcheck.pool.Routing;
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +145,7 @@ final class ForwardedService {
                 && (old == null
                         || (!Objects.equals(
                                         old.listener().access(), next.listener().access())
-                                && !old.pool().equals(next.pool())));
+                                && (!old.pool().equals(next.pool()) || steersToFormerEndpoints())));
     }
 
     private @Nullable Pool pool() {
@@ -188,6 +186,8 @@ final class ForwardedService {
             if (binding != null && needsRulesFirst(binding)) {
                 if (formerAccess == null && enforced != null) {
                     formerAccess = enforced.listener().access();
+                } else if (enforced == null && steersToFormerEndpoints()) {
+                    formerAccess = Policy.UNKNOWN_ACCESS;
                 }
                 installRules();
             }
@@ -213,7 +213,7 @@ final class ForwardedService {
 
     private boolean awaitsFirstChecks() {
         Pool current = pool();
-        return current != null && current.awaitsChecks() && !current.canServe();
+        return current != null && steering.awaitsFirstChecks(current);
     }
 
     private String poolName() {
@@ -222,11 +222,7 @@ final class ForwardedService {
 
     private boolean steersToFormerEndpoints() {
         Pool current = pool();
-        return current != null
-                && !current.endpoints().stream()
-                        .map(Endpoint::address)
-                        .collect(Collectors.toSet())
-                        .containsAll(steering.placement().keepers());
+        return current != null && steering.leadsOutside(current);
     }
 
     /** Whether only a first health decision is missing for {@link #install} to finish. */

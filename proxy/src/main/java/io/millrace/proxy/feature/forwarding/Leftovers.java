@@ -91,7 +91,9 @@ final class Leftovers {
                 ? !new Conntrack(netlink, service)
                         .list(entry -> !entry.flow().isClosed(), 1)
                         .isEmpty()
-                : !table.list("flows", 1).isEmpty();
+                : !table.list("flows", 1).isEmpty()
+                        || !table.list("closing", 1).isEmpty()
+                        || !table.list("opening", 1).isEmpty();
     }
 
     private static boolean removeIfStale(

@@ -6,7 +6,9 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.TableConfig;
+import io.millrace.proxy.config.value.Cidr;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,10 @@ record Policy(
 
     /** For a retired service of an earlier process, whose settings are unknown. It has the default idle timeout. */
     static final Policy ADOPTED = new Policy(null, null, TimeUnit.HOURS.toMillis(1), false, null, false, true);
+
+    /** The list of an earlier process. New flows are dropped for the moment in which it applies, and their clients retry. */
+    static final AccessConfig UNKNOWN_ACCESS =
+            new AccessConfig(List.of(Cidr.parse("0.0.0.0/0")), List.of(Cidr.parse("0.0.0.0/0")));
 
     static Policy of(ListenerConfig listener, PoolConfig pool) {
         Duration idle = listener.protocol() == Protocol.UDP

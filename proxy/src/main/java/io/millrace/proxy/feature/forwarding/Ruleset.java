@@ -153,7 +153,9 @@ final class Ruleset {
         values.put("denied", Marks.DENIED);
         values.put("unavailable", Marks.UNAVAILABLE);
         values.put("access", (policy.formerAccess() == null ? "" : "jump former_access\n") + access(policy.access()));
-        values.put("formerAccess", access(policy.formerAccess()));
+        values.put(
+                "formerAccess",
+                Policy.UNKNOWN_ACCESS.equals(policy.formerAccess()) ? "drop" : access(policy.formerAccess()));
         values.put("eventTime", time(ActivitySets.eventMillis(service)));
         values.put("reportTime", time(policy.reportMillis()));
         values.put("flowTime", time(policy.flowMillis() + Policy.SLACK_MILLIS));

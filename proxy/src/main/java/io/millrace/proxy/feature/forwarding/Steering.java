@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ final class Steering {
     private final Targets targets;
     private final Set<InetSocketAddress> toClose = new HashSet<>();
     private Placement placement = Placement.NONE;
+    private Set<InetSocketAddress> reachable = Set.of();
     private boolean attached;
     private boolean decided;
     private @Nullable Routing applied;
@@ -64,6 +66,10 @@ final class Steering {
         targets.attach();
         buckets = read();
         decided = buckets[Buckets.COUNT] != 0;
+        reachable = table.list("keepers").stream()
+                .map(element -> targets.address(NftTable.number(element.key())))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
         wanted = null;
         applied = null;
         attached = true;
@@ -97,13 +103,8 @@ final class Steering {
         if (!attached || pool == null || routing == null || routing == applied) {
             return;
         }
-        Placement next = Placement.of(
-                service,
-                pool.endpoints().stream().map(Endpoint::address).toList(),
-                routing,
-                pool.config().balance() == Balance.FIRST_AVAILABLE);
-        // Packets cannot wait for first checks, so the previous buckets stay until those have a result.
-        if (!next.shares().isEmpty() || routing.pending().isEmpty()) {
+        Placement next = place(pool, routing);
+        if (next != null) {
             wanted = next.shares().isEmpty() ? null : layOut(next.shares());
             Set<Integer> serving = marks(next.shares().keySet());
             List<Element> leaving = addMissing("serving", serving);
@@ -117,9 +118,31 @@ final class Steering {
                         .forEach(toClose::add);
             }
             placement = next;
+            reachable = next.keepers();
             decided = true;
         }
         applied = routing;
+    }
+
+    /** Packets cannot wait for first checks, so this is null, and the previous buckets stay, until those have a result. */
+    private @Nullable Placement place(Pool pool, Routing routing) {
+        Placement next =
+                Placement.of(service, addresses(pool), routing, pool.config().balance() == Balance.FIRST_AVAILABLE);
+        return !next.shares().isEmpty() || routing.pending().isEmpty() ? next : null;
+    }
+
+    private static List<InetSocketAddress> addresses(Pool pool) {
+        return pool.endpoints().stream().map(Endpoint::address).toList();
+    }
+
+    boolean awaitsFirstChecks(Pool pool) {
+        Routing routing = pool.decisionOrNull();
+        return routing == null || place(pool, routing) == null;
+    }
+
+    /** Whether the table, as this or an earlier process has left it, sends new flows to endpoints outside the pool. */
+    synchronized boolean leadsOutside(Pool pool) {
+        return !Set.copyOf(addresses(pool)).containsAll(reachable);
     }
 
     /** Writes the next few buckets. */

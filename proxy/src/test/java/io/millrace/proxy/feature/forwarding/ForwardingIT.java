@@ -373,6 +373,23 @@ class ForwardingIT {
     }
 
     @Test
+    void aSecondReloadOpensNoFormerEndpointToNewlyAllowedClients(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            String closedA = config(TCP, DENY, "").replaceAll(", \\{ name: b, .*?\" ] }", "");
+            String closedB = config(TCP, DENY, "")
+                    .replaceAll("\\{ name: a, .*role: backup,", "{ name: b,")
+                    .replace("timeout: 1s", "timeout: 10s");
+            lab.start(0, closedA);
+            lab.backends.get(1).machine.link(false);
+            lab.reload(0, closedB);
+            lab.reload(0, closedB.replace(DENY, ""));
+            lab.connect(TCP, 1, '!');
+            lab.backends.get(1).machine.link(true);
+            lab.awaitNewClients(TCP, 'b');
+        }
+    }
+
+    @Test
     void aRestartOpensNoFormerEndpointToNewlyAllowedClients(@TempDir Path unused) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             lab.start(0, config(TCP, "access: { allow: [ 192.0.2.0/24 ] },", ""));
