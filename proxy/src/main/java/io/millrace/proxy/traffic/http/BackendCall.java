@@ -128,9 +128,13 @@ public final class BackendCall {
         }
     }
 
+    private Buffering bufferingPolicy() {
+        return Objects.requireNonNull(request.plan().forwarding().buffering());
+    }
+
     private void beginBuffering() {
         state = State.BUFFERING;
-        sender.openBuffer(Objects.requireNonNull(request.plan().forwarding().buffering()));
+        sender.openBuffer(bufferingPolicy());
         exchange.tap.waitFor("request_body", pool());
         exchange.armIdle();
         if (head().expectContinue()) {
@@ -164,18 +168,19 @@ public final class BackendCall {
         return state == State.BUFFERING;
     }
 
-    /** The body is complete, or does not fit. A reload may have replaced the endpoints meanwhile. */
+    /** The body is complete, or does not fit. A reload may have replaced the pool meanwhile. */
     void endBuffering() {
         long nowNanos = worker.nowNanos();
         exchange.tap.finishStep(null);
         exchange.arm(PoolTimeouts.NEVER.toNanos());
         recorder.course().buffered(nowNanos);
-        Pool current = nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS ? pool() : pool().active();
         if (searched) {
             state = State.SEARCHING;
-            search.againIn(current);
+            search.againIn(pool().active());
+        } else if (nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS) {
+            beginSearch(pool(), head(), nowNanos);
         } else {
-            beginSearch(current, head(), nowNanos);
+            beginSearch(bufferingPolicy().currentPool(request, pool()), head(), nowNanos);
         }
     }
 

@@ -97,8 +97,12 @@ public final class PlanBuilder {
     }
 
     public RoutePlan build(String label, Tally tally) {
-        return new RoutePlan(
+        RoutePlan plan = new RoutePlan(
                 label, tally, requestFilters, rateLimitsEnd, action, forwarding(requestEdits), responseFilters);
+        if (buffering != null) {
+            buffering.latest().set(plan);
+        }
+        return plan;
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {

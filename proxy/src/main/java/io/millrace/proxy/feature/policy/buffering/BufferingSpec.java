@@ -88,6 +88,7 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
                 config.requestBytes(),
                 config.responseBytes(),
                 context.part(BufferingPart.class).disk,
+                RouteVersions.latest(context),
                 scope.counter(KEY.name(), "request"),
                 scope.counter(KEY.name(), "response"),
                 scope.counter(KEY.name(), "overflow")));

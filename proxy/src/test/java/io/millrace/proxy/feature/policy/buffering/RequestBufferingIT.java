@@ -144,15 +144,16 @@ final class RequestBufferingIT extends BufferingFixture {
         assertThat(app.connections()).isEmpty();
     }
 
-    @Test
-    void anUploadGoesToTheEndpointsOfTheLatestReload() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"app, '', next", "green, '', next", "green, 'access: { deny: [ 127.0.0.0/8 ] }', app"})
+    void anUploadFollowsAReloadButNotPastANewGuard(String pool, String keys, String servedBy) throws Exception {
         start("");
         try (RawClient client = node.connect();
                 RecordingBackend next = RecordingBackend.start(BackendScript.ok("next"))) {
             client.send(EXPECTING).reader().responseHead();
             Pace.pause(Duration.ofMillis(20));
-            node.reload(file("", next.address()));
-            assertThat(client.exchange("abcd").text()).isEqualTo("next");
+            node.reload(file(keys, next.address()).replace(": app,", ": " + pool + ","));
+            assertThat(client.exchange("abcd").text()).isEqualTo(servedBy);
         }
     }
 
