@@ -40,8 +40,9 @@ public final class CompareMain implements Callable<Integer> {
             names = "--studies",
             split = ",",
             paramLabel = "NAME",
-            description = "What to measure or report; --list shows all. Sets: production, production-latency, content,"
-                    + " minimal, goodput.")
+            description =
+                    "What to measure or report; --list shows all. Sets: production, production-latency, content, buffering,"
+                            + " minimal, goodput.")
     private List<String> studies = Studies.names();
 
     @Option(

@@ -95,6 +95,8 @@ final class Studies {
             ALL.stream().filter(GoodputStudy.class::isInstance).map(Study::name).toList(),
             "content",
             namesOf(Door.Group.CONTENT),
+            "buffering",
+            List.of("buffering-1k", "buffering-1m"),
             "minimal",
             namesOf(Door.Group.MINIMAL));
 

@@ -34,7 +34,8 @@ class CompareCommandTest {
         assertThat(Studies.named(List.of("production-latency")))
                 .extracting(Study::name)
                 .containsExactly("latency-30", "latency-60", "latency-90");
-        assertThat(Studies.named(List.of("production", "content", "minimal")))
+        assertThat(Studies.named(List.of("production", "content", "buffering", "minimal")))
+                .filteredOn(study -> !(study instanceof BufferingCostStudy))
                 .containsExactlyElementsOf(Studies.all().stream()
                         .filter(RequestsPerCpuSecond.class::isInstance)
                         .toList());
