@@ -69,7 +69,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         this.policyRequest = policyRequest;
         this.pool = pool;
         this.client = Interception.begin(policyRequest, pool, this);
-        this.request = CacheRequest.of(policyRequest, client.forwarded(), route.id, pool);
+        this.request = CacheRequest.of(policyRequest, client.forwarded(), client.cookiePrefix(), route.id, pool);
     }
 
     static void begin(RouteCache route, Request request, Pool pool) {
@@ -109,7 +109,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     }
 
     private boolean fits(StoredResponse response) {
-        return request.shares(response.freshness) && response.variant.fits(request.scope(), client.forwarded());
+        return request.shares(response.freshness) && response.variant.fits(request, client.forwarded());
     }
 
     // ---- without waiting
@@ -401,7 +401,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         return new Fills.Key(
                 request.url(),
                 request.scope(),
-                Variant.of(request.scope(), vary, client.forwarded()).values(),
+                Variant.of(request, vary, client.forwarded()).values(),
                 shared ? 0 : request.credentialsHash(policyRequest));
     }
 

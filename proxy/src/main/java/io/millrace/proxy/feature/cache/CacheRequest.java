@@ -19,9 +19,10 @@ import org.jspecify.annotations.NullMarked;
  * What the cache needs to know of a request, as the backend would get it.
  *
  * @param url its host and target as they were received, without the scheme
+ * @param cookiePrefix what affinity took off the session cookie: two endpoints may give their users the same value
  */
 @NullMarked
-record CacheRequest(String url, Variant.Scope scope, Identity identity, Directives control) {
+record CacheRequest(String url, Variant.Scope scope, Identity identity, Directives control, String cookiePrefix) {
 
     /** What the backend may know about the user. */
     enum Identity {
@@ -59,7 +60,7 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
         return Stream.of(names).map(HeaderName::of).toArray(HeaderName[]::new);
     }
 
-    static CacheRequest of(Request request, RequestHead head, String route, Pool pool) {
+    static CacheRequest of(Request request, RequestHead head, String cookiePrefix, String route, Pool pool) {
         TlsFacts tls = request.client().tlsOrNull();
         boolean authenticated = request.authenticated() || (tls != null && tls.verified());
         boolean cookie = false;
@@ -92,7 +93,8 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
                 url(head),
                 new Variant.Scope(route, pool.name(), request.client().secure(), forwarding),
                 authenticated ? Identity.AUTHENTICATED : cookie ? Identity.COOKIE : Identity.ANONYMOUS,
-                Directives.parse(head.list(CACHE_CONTROL)));
+                Directives.parse(head.list(CACHE_CONTROL)),
+                cookiePrefix);
     }
 
     /** Mostly different for different users, and 0 without credentials. It only decides who waits for whom. */

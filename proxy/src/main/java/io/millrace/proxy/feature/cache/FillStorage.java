@@ -241,7 +241,7 @@ final class FillStorage {
             // Each client has to validate it.
             store.fills.markUnshared(request, worker.nowNanos());
         }
-        return Variant.of(request.scope(), vary, sent);
+        return Variant.of(request, vary, sent);
     }
 
     void close() {

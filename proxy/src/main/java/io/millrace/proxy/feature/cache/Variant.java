@@ -44,15 +44,17 @@ record Variant(Scope scope, List<HeaderName> names, List<String> values) {
         return usable ? names.stream().map(HeaderName::of).toList() : null;
     }
 
-    static Variant of(Scope scope, List<HeaderName> names, RequestHead request) {
+    static Variant of(CacheRequest request, List<HeaderName> names, RequestHead head) {
         return new Variant(
-                scope, names, names.stream().map(name -> value(request, name)).toList());
+                request.scope(),
+                names,
+                names.stream().map(name -> value(request, head, name)).toList());
     }
 
-    boolean fits(Scope other, RequestHead request) {
-        boolean fits = scope.equals(other);
+    boolean fits(CacheRequest request, RequestHead head) {
+        boolean fits = scope.equals(request.scope());
         for (int i = 0; fits && i < names.size(); i++) {
-            fits = values.get(i).equals(value(request, names.get(i)));
+            fits = values.get(i).equals(value(request, head, names.get(i)));
         }
         return fits;
     }
@@ -67,8 +69,10 @@ record Variant(Scope scope, List<HeaderName> names, List<String> values) {
      * Each header with this name, as one line. Aliases such as {@code X_Lang} are marked and included, because some
      * backends read them as the same header and others do not.
      */
-    private static String value(RequestHead request, HeaderName name) {
-        String lines = "";
+    private static String value(CacheRequest facts, RequestHead request, HeaderName name) {
+        String lines = !facts.cookiePrefix().isEmpty() && name.toString().equalsIgnoreCase("Cookie")
+                ? facts.cookiePrefix() + "\r"
+                : "";
         for (int field = 0; field < request.fieldCount(); field++) {
             if (!request.dropped(field) && name.matchesAlias(request, field)) {
                 lines += (name.matches(request, field) ? "" : CacheRequest.name(request, field) + "\r")

@@ -72,11 +72,13 @@ final class Bond {
         };
     }
 
-    /** Takes the proxy's own cookie out of a request, without beginning with it. */
-    void removeCookie(Pool pool, RequestHead head) {
+    /** Takes the proxy's own cookie out of a request, without beginning with it. Returns a removed prefix, or "". */
+    String removeCookie(Pool pool, RequestHead head) {
         if (pool.affinityOrNull() instanceof CookieAffinity affinity) {
             cookie.takeOut(affinity, head);
+            return cookie.prefix();
         }
+        return "";
     }
 
     /** Whether the request has a session with {@code pool}. It changes nothing; call it before {@link #read}. */

@@ -79,7 +79,12 @@ final class CookieBond {
         boolean some = false;
         for (int field = 0; field < head.fieldCount(); field++) {
             if (!head.dropped(field) && FieldLines.isNamed(COOKIE, head, field)) {
+                int end = head.valueEnd(field);
                 some |= takeOut(head, field);
+                if (by.config().mode() == CookieConfig.Mode.PREFIX) {
+                    // Some backends would take trailing spaces for part of the session ID.
+                    head.alignValueEnd(field, end);
+                }
             }
         }
         return some;
@@ -112,6 +117,13 @@ final class CookieBond {
             at = HeadPart.afterSpaces(b, Math.min(end + 1, head.valueEnd(field)), head.valueEnd(field));
         }
         return some;
+    }
+
+    /** The prefix that {@link #takeOut} has removed, or "". */
+    String prefix() {
+        return hasToken && affinity.config().mode() == CookieConfig.Mode.PREFIX
+                ? new String(token, 0, tokenLength, StandardCharsets.ISO_8859_1)
+                : "";
     }
 
     private void lookUp(byte[] b, int from, int to) {
@@ -183,12 +195,16 @@ final class CookieBond {
         if (bound || Answer.ofStatus(response.status()) == Answer.GATEWAY_FAILURE) {
             return null;
         }
-        if (affinity.config().noCache()) {
-            response.add(CACHE_CONTROL, "private");
-            response.adoptAdded();
-        }
+        markPrivate(pool, response);
         countGiven();
         return affinity.binding(place, overTls);
+    }
+
+    /** Applies {@code no-cache} to a response that gets the pool's cookie. */
+    static void markPrivate(Pool pool, ResponseHead response) {
+        if (pool.affinityOrNull() instanceof CookieAffinity by && by.config().noCache()) {
+            response.add(CACHE_CONTROL, "private");
+        }
     }
 
     /** An empty value, which deletes the cookie, stays empty. Later cookies move too, so that all keep their order. */

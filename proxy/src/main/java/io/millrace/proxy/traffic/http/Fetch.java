@@ -200,13 +200,15 @@ public final class Fetch {
             }
         }
 
-        /** The plan has no response filters, so a header that was added is that cookie. */
+        /** The plan has no response filters, so the added headers are that cookie and, before it, its no-cache. */
         private static byte @Nullable [] takeAffinityCookie(ResponseHead response) {
             int last = response.fieldCount() - 1;
             if (last < 0 || response.received(last)) {
                 return null;
             }
-            response.drop(last);
+            for (int field = last; field >= 0 && !response.received(field); field--) {
+                response.drop(field);
+            }
             return Arrays.copyOfRange(response.bytes(), response.valueStart(last), response.valueEnd(last));
         }
 

@@ -47,6 +47,7 @@ public final class Interception {
     private final Pool pool;
     private final Handler handler;
     private final RequestHead forwarded;
+    private final String cookiePrefix;
 
     private @Nullable ResponseHead response;
     private @Nullable Fetch fetch;
@@ -65,7 +66,7 @@ public final class Interception {
         this.pool = pool;
         this.handler = handler;
         this.forwarded = exchange.copyOf(request.head());
-        exchange.backend().bond.removeCookie(pool, forwarded);
+        this.cookiePrefix = exchange.backend().bond.removeCookie(pool, forwarded);
         request.editCopy(forwarded);
     }
 
@@ -96,6 +97,11 @@ public final class Interception {
     /** The request as the backend would get it: with the route's header edits, and without the affinity cookie. */
     public RequestHead forwarded() {
         return forwarded;
+    }
+
+    /** The endpoint's value that {@link #forwarded} lacks in the application's cookie; mostly empty. */
+    public String cookiePrefix() {
+        return cookiePrefix;
     }
 
     // ---- the backend
@@ -232,6 +238,9 @@ public final class Interception {
         long nowNanos = http.worker().nowNanos();
         responding = true;
         exchange.course().answered(head.status(), nowNanos, nowNanos);
+        if (affinityCookie != null) {
+            CookieBond.markPrivate(pool, head);
+        }
         if (!exchange.sendHead(head, framing, affinityCookie) && open) {
             complete();
         }

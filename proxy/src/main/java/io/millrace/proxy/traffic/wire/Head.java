@@ -317,6 +317,16 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         }
     }
 
+    /** Moves the spaces that {@link #cut} has left before the value, which then ends at {@code end} again. */
+    public final void alignValueEnd(int index, int end) {
+        int start = valueStart(index);
+        int gap = end - valueEnd(index);
+        System.arraycopy(bytes, start, bytes, start + gap, end - gap - start);
+        Arrays.fill(bytes, start, start + gap, (byte) ' ');
+        offsets[OFFSETS_PER_FIELD * index + 2] += gap;
+        offsets[OFFSETS_PER_FIELD * index + 3] = end;
+    }
+
     // ---- edits of a COMPLETE head
 
     /** The index of the first header with this name that is not dropped, or -1. */

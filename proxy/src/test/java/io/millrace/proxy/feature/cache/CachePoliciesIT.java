@@ -81,6 +81,42 @@ final class CachePoliciesIT {
     }
 
     @Test
+    void sessionsThatDifferOnlyInTheirPrefixShareNoPersonalPage() throws Exception {
+        String text = config("", "pool: app, cache: on")
+                .replace("name: app,", "name: app, affinity: { cookie: { name: SID, mode: prefix } },");
+        try (CachedSite site = new CachedSite(1, text)) {
+            site.respond("personal", FRESH + "Vary: Cookie\r\n");
+            site.get("/", "Cookie: SID=one~1");
+            assertThat(status(site.get("/", "Cookie: SID=two~1"))).isNotEqualTo("hit");
+            assertThat(status(site.get("/", "Cookie: SID=1"))).isNotEqualTo("hit");
+            assertThat(status(site.get("/", "Cookie: SID=one~1"))).isEqualTo("hit");
+            assertThat(site.backend.connection(0).received())
+                    .contains(" SID=1\r\n")
+                    .doesNotContain("SID=1 ");
+            site.respond("common", FRESH);
+            site.get("/logo", "Cookie: SID=one~1");
+            assertThat(status(site.get("/logo", "Cookie: SID=two~2"))).isEqualTo("hit");
+        }
+    }
+
+    @Test
+    void noCacheMarksOnlyTheResponseThatGivesTheAffinityCookie() throws Exception {
+        String text = config("", "pool: app, cache: on")
+                .replace("name: app,", "name: app, affinity: { cookie: { name: LB, no-cache: true } },");
+        try (CachedSite site = new CachedSite(1, text)) {
+            site.respond("page", FRESH);
+            assertThat(site.get("/").fields().all("Cache-Control")).containsExactly("max-age=600", "private");
+            var second = site.get("/");
+            assertThat(status(second)).isEqualTo("hit");
+            assertThat(second.fields().all("Cache-Control")).containsExactly("max-age=600");
+            assertThat(second.fields().has("Set-Cookie")).isFalse();
+            site.respond("personal", "Cache-Control: private, max-age=600\r\n");
+            site.get("/me");
+            assertThat(status(site.get("/me"))).isNotEqualTo("hit");
+        }
+    }
+
+    @Test
     void theAffinityCookieIsNeitherStoredNorAReasonNotToStore() throws Exception {
         String text = config("", "pool: app, cache: { default-ttl: 1m }")
                 .replace("name: app,", "name: app, affinity: { cookie: { name: LB } },");
