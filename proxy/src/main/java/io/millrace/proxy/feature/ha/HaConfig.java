@@ -26,6 +26,9 @@ public record HaConfig(
     /** A command that stays one quoted word in Keepalived's file. */
     public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
 
+    /** A route or rule that stays one line, which Keepalived does not take for an include or a condition. */
+    public static final String ROUTE_FORM = "(?!include)(?=.* )[\\w:][\\w ./:-]{0,255}";
+
     /** For a file without an {@code ha} section. */
     public static final HaConfig NONE = new HaConfig(List.of(), List.of(), null, List.of());
 

@@ -21,8 +21,10 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -93,6 +95,16 @@ final class VrrpSpec {
             "none",
             "Programs that Keepalived runs when the instance changes its state");
 
+    private static final ValueType<List<Located<String>>> LINES = ListType.of(
+            "lines",
+            Scalars.text("words and addresses in Keepalived's syntax", 256, HaConfig.ROUTE_FORM, text -> text),
+            0,
+            MAX_ITEMS);
+    private static final Key<List<Located<String>>> ROUTES = Key.optional(
+            "routes", LINES, "none", "Routes that move with the addresses, such as 10.1.0.0/16 via 192.0.2.1");
+    private static final Key<List<Located<String>>> RULES = Key.optional(
+            "rules", LINES, "none", "Routing rules that move with the addresses, such as from 192.0.2.10 table 7");
+
     private final Key<List<Located<VirtualAddress>>> addresses;
     final Key<List<Located<Values>>> key;
 
@@ -112,6 +124,8 @@ final class VrrpSpec {
                 ADDRESS_INTERFACE,
                 SYNC_GROUP,
                 ACCEPT,
+                ROUTES,
+                RULES,
                 NOTIFY));
         key = Key.optional(
                 "vrrp", new SectionOrList(instance, MAX_ITEMS), "none", "Active and standby nodes with Keepalived");
@@ -144,6 +158,13 @@ final class VrrpSpec {
         if (!vrrp.of(ACCEPT)) {
             lines.add("no_accept");
         }
+        for (Key<List<Located<String>>> list : List.of(ROUTES, RULES)) {
+            if (!vrrp.items(list).isEmpty()) {
+                lines.add("virtual_" + list.name() + " {");
+                vrrp.items(list).forEach(line -> lines.add("    " + line.value()));
+                lines.add("}");
+            }
+        }
         Values notify = Objects.requireNonNullElse(vrrp.of(NOTIFY), Values.NONE);
         for (Key<String> script : SCRIPTS) {
             if (notify.says(script)) {
@@ -156,6 +177,7 @@ final class VrrpSpec {
 
     void check(List<Located<Values>> instances, List<Located<VirtualAddress>> all, Reading reading) {
         List<VirtualAddress> free = new ArrayList<>(HaSpec.values(all));
+        Set<String> routers = new HashSet<>();
         for (Located<Values> vrrp : instances) {
             List<Located<VirtualAddress>> own = vrrp.value().says(addresses)
                     ? CrossChecks.present(vrrp.value().items(addresses))
@@ -165,7 +187,18 @@ final class VrrpSpec {
                         vrrp.spot(),
                         "an address is not in ha.addresses, or in two instances (expected: addresses of its own)");
             }
+            boolean ipv4 = own.stream().anyMatch(each -> each.value().ip() instanceof Inet4Address);
+            if (vrrp.value().items(PEERS).isEmpty()
+                    && !routers.add(
+                            vrrp.value().of(INTERFACE) + " " + vrrp.value().of(VRRP_ROUTER_ID) + " " + ipv4)) {
+                reading.refuse(vrrp.spot(), "duplicate router-id (expected: one for each instance on an interface)");
+            }
             checkVrrp(vrrp.value(), own, reading);
+        }
+        if (!instances.isEmpty() && !free.isEmpty()) {
+            reading.warn(
+                    instances.get(0).spot(),
+                    "no VRRP instance holds " + free.get(0) + "; add it to the addresses of one");
         }
     }
 
@@ -181,7 +214,11 @@ final class VrrpSpec {
                     vrrp.located(PASSWORD_FILE).spot(),
                     "a password needs VRRP version 2 (expected: an IPv4 address, and an interval in whole seconds)");
         }
-        for (Located<InetAddress> peer : CrossChecks.present(vrrp.items(PEERS))) {
+        List<Located<InetAddress>> ends = new ArrayList<>(CrossChecks.present(vrrp.items(PEERS)));
+        if (vrrp.of(SOURCE) != null) {
+            ends.add(vrrp.located(SOURCE));
+        }
+        for (Located<InetAddress> peer : ends) {
             if (!addresses.isEmpty() && peer.value() instanceof Inet4Address != ipv4) {
                 reading.refuse(
                         peer.spot(),

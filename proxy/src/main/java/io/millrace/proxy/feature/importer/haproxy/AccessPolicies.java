@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class AccessPolicies {
 
-    private static final Pattern RATE_FETCH = Pattern.compile("(sc([0-9])?|src)_http_req_rate");
-    private static final Pattern PERIOD = Pattern.compile("http_req_rate\\((\\w+)\\)");
+    private static final Pattern RATE_FETCH = Pattern.compile("(sc([0-9])?|src)_(http_req_rate|conn_rate|conn_cur)");
+
     private static final Pattern REALM = Pattern.compile("realm=\"([^\"]+)\"");
 
     private AccessPolicies() {}
@@ -29,7 +29,7 @@ final class AccessPolicies {
         return Criterion.of(Subject.AUTHENTICATED, file, Comparison.PRESENT, List.of());
     }
 
-    static RuleState.Tracker tracker(ProxyRule rule, RuleState state, HaproxyModel model) {
+    static RuleState.Tracker tracker(ProxyRule rule, RuleState state, HaproxyModel model, boolean http) {
         SampleExpression key = SampleExpression.parse(rule.arg(0));
         String name = Objects.requireNonNullElse(
                 Words.after(rule.args(), "table"), rule.section().name());
@@ -39,10 +39,13 @@ final class AccessPolicies {
         HeaderChanges.Change edit = state.headers.of(header);
         // A rate-limit reads the whole header, as the client sent it.
         boolean forgeable = edit.removes() || !edit.values().isEmpty() || FormatText.isProxyChain(header);
-        return new RuleState.Tracker(key, forgeable || !table.name().equals(name) ? null : table);
+        return new RuleState.Tracker(
+                key,
+                forgeable || !table.name().equals(name) ? null : table,
+                http && rule.ruleSet().matches("http-request|tcp-request content"));
     }
 
-    /** Its name is that of the table. Its values are the rate, and the kind and name of the key. */
+    /** Its name is that of the table. Its values are the rate or maximum, and the kind and name of the key. */
     static Condition overRate(
             String fetch, String argument, AclPatterns patterns, RuleState state, ProxyRule rule, HaproxyModel model) {
         Matcher rate = RATE_FETCH.matcher(fetch);
@@ -63,7 +66,13 @@ final class AccessPolicies {
         ProxySection owner = tracker == null ? null : tracker.table();
         String named = fetch.startsWith("sc_") ? argument.replaceFirst("[^,]*,?", "") : argument;
         Directive table = owner == null ? null : owner.last("stick-table");
-        Matcher period = PERIOD.matcher(table == null ? "" : String.join(" ", table.args()));
+        boolean concurrent = rate.group(3).equals("conn_cur");
+        if (rate.group(3).startsWith("conn") && (tracker == null || !tracker.perRequest())) {
+            throw new Untranslatable(
+                    "Millrace limits a client's requests, not its connections; write a rate-limit or concurrency-limit");
+        }
+        Matcher period = Pattern.compile(concurrent ? "conn_cur" : rate.group(3) + "\\((\\w+)\\)")
+                .matcher(table == null ? "" : String.join(" ", table.args()));
         List<String> limit = patterns.values();
         if (tracker == null
                 || owner == null
@@ -81,6 +90,13 @@ final class AccessPolicies {
             throw new Untranslatable(
                     "rate-limit counts by address, header, cookie or query parameter; write it by hand");
         }
+        if (concurrent) {
+            return Condition.of(Criterion.of(
+                    Subject.OVER_CONCURRENCY,
+                    owner.name(),
+                    Comparison.EQUALS,
+                    List.of(String.valueOf(allowed), kind, key.argument())));
+        }
         if (table.args().contains("peers")) {
             model.out()
                     .refusedGuard(
@@ -90,7 +106,7 @@ final class AccessPolicies {
         long millis = Math.max(1, Words.time(period.group(1)).toMillis());
         String time = millis % 1000 != 0 ? millis + "ms" : millis == 1000 ? "s" : millis / 1000 + "s";
         List<String> values = List.of(allowed + "/" + time, kind, key.argument());
-        if (!model.isOnlyRate(owner, allowed)) {
+        if (!model.isOnlyRate(owner, values.get(0))) {
             throw new Untranslatable(
                     "different limits that share a stick table would each count alone; give each a table");
         }
@@ -121,7 +137,8 @@ final class AccessPolicies {
      * @param failed the routes of these requests, which must all be refusals
      */
     static void add(Criterion test, List<DraftRoute> failed, Mapping policies, Directive line, Translation out) {
-        String key = test.subject() == Subject.AUTHENTICATED ? "auth" : "rate-limit";
+        boolean concurrent = test.subject() == Subject.OVER_CONCURRENCY;
+        String key = test.subject() == Subject.AUTHENTICATED ? "auth" : concurrent ? "concurrency-limit" : "rate-limit";
         if (policies.has(key) || !failed.stream().allMatch(DraftRoute::refuses)) {
             throw new Untranslatable(
                     "a route has one " + key + ", which can only turn requests away; write it by hand");
@@ -143,9 +160,11 @@ final class AccessPolicies {
             policies.put(
                     key,
                     Mapping.of("by", by.equals("source") ? null : by)
-                            .put("rate", values.get(0))
+                            .put(
+                                    concurrent ? "max" : "rate",
+                                    concurrent ? Integer.valueOf(values.get(0)) : values.get(0))
                             .put("group", new UniqueNames().take(test.name())));
-            out.differs(line, "requests above the rate get 429 and are not counted");
+            out.differs(line, "requests above the limit get 429 and are not counted");
         }
     }
 }

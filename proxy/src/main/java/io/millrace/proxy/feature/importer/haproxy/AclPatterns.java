@@ -47,7 +47,22 @@ record AclPatterns(String method, boolean ignoreCase, List<String> values) {
             throw new Untranslatable(
                     "a pattern has an unset variable, is too long or is not ASCII; write the route by hand");
         }
-        return new AclPatterns(method, ignoreCase, values);
+        return method.equals("len") ? ofLength(String.join(" ", values)) : new AclPatterns(method, ignoreCase, values);
+    }
+
+    private static AclPatterns ofLength(String comparison) {
+        if (!comparison.matches("(?!lt 0)((eq|[lg][et]) )?[0-9]{1,3}")) {
+            throw new Untranslatable("a length can be compared with one number below 1000; see the listener's limits");
+        }
+        int length = Words.number(comparison.replaceFirst(".* ", ""));
+        String count = switch (comparison.replaceFirst(" .*", "")) {
+            case "lt" -> "0," + (length - 1);
+            case "le" -> "0," + length;
+            case "gt" -> (length + 1) + ",";
+            case "ge" -> length + ",";
+            default -> String.valueOf(length);
+        };
+        return new AclPatterns("reg", false, List.of("^.{" + count + "}$"));
     }
 
     /** The patterns for a sample in lower or upper case: others than such patterns can never match. */

@@ -21,7 +21,7 @@ final class AclTranslator {
     /** The converters that take the port off a host. */
     static final String WITHOUT_PORT = "host_only|(field|word)\\(1,['\"]?:['\"]?\\)|regsub\\(:[^,]*,,?\\)";
 
-    private static final Pattern WITH_METHOD = Pattern.compile("(.*)_(beg|end|sub|reg|dir|dom)");
+    private static final Pattern WITH_METHOD = Pattern.compile("(.*)_(beg|end|sub|reg|dir|dom|len)");
 
     /** Requests with these headers twice get 400. */
     private static final Set<String> SINGLE_HEADERS = Set.of("host", "content-length");
@@ -295,6 +295,16 @@ final class AclTranslator {
                 Condition present = httpFetch("hdr", argument, new AclPatterns("found", false, List.of()), state);
                 yield once == patterns.acceptsNumber(0) ? Condition.of(once) : once ? present : present.negate();
             }
+            case "hdr_val" -> {
+                List<String> limit = patterns.values();
+                if (!argument.equalsIgnoreCase("content-length")
+                        || !String.join(" ", limit).matches("gt 0|g[te] [1-9][0-9]{0,14}")) {
+                    throw new Untranslatable("only a least Content-Length can be compared as a number; write a regex");
+                }
+                String regex = numbersAbove(
+                        Long.parseLong(limit.get(1)) - (limit.get(0).equals("ge") ? 1 : 0));
+                yield httpFetch("hdr", argument, new AclPatterns("reg", false, List.of(regex)), state);
+            }
             case "cook" -> header("Cookie", state, patterns.onCookie(argument));
             case "urlp", "url_param" -> {
                 approximate(
@@ -316,6 +326,19 @@ final class AclTranslator {
                 Condition.of(AccessPolicies.authenticated(model.section("userlist", argument), patterns.values()));
             default -> AccessPolicies.overRate(fetch, argument, patterns, state, rule, model);
         };
+    }
+
+    /** An expression for the decimal numbers that are longer than this one, or have a higher digit first. */
+    static String numbersAbove(long number) {
+        String digits = Long.toString(number);
+        StringBuilder regex = new StringBuilder("^0*([1-9][0-9]{" + digits.length() + ",}");
+        for (int i = 0; i < digits.length(); i++) {
+            if (digits.charAt(i) < '9') {
+                regex.append("|" + digits.substring(0, i) + "[" + (char) (digits.charAt(i) + 1) + "-9][0-9]{"
+                        + (digits.length() - i - 1) + "}");
+            }
+        }
+        return regex + ")$";
     }
 
     /** Whether a request could gain by escaping the rule. A denial may test the variable that it sets. */

@@ -19,7 +19,7 @@ record Criterion(
 
     private static final int MAX_COMPARISONS = 100_000;
 
-    /** The last three are not part of a route's match; the rules that test them become policies. */
+    /** The last four are not part of a route's match; the rules that test them become policies. */
     enum Subject {
         HOST,
         PATH,
@@ -31,6 +31,7 @@ record Criterion(
         SOURCE,
         AUTHENTICATED,
         OVER_RATE,
+        OVER_CONCURRENCY,
         STATUS
     }
 

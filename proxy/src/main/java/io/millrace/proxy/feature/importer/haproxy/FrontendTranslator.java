@@ -100,7 +100,7 @@ final class FrontendTranslator {
                 out.needsAction(line, "left out; to serve HTTP/3, add http3: on to the https listener");
                 continue;
             }
-            for (HaproxyAddress address : addresses(HaproxyAddress.parse(text))) {
+            for (HaproxyAddress address : addresses(model.withoutName(line, text))) {
                 BindContext context = new BindContext(
                         frontend,
                         http,

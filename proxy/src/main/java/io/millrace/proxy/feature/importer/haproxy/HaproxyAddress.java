@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -43,6 +45,16 @@ record HaproxyAddress(String host, String port) {
 
     boolean isHostName() {
         return !isUnix() && !host.matches("[0-9.]*|\\[.*|localhost|.*\\$.*");
+    }
+
+    /** With the address that these lines of a hosts file give to its host name; unchanged if they give none. */
+    HaproxyAddress resolvedIn(Stream<String> hosts) {
+        return hosts.map(line -> List.of(
+                        Words.lower(line).replaceFirst("#.*", "").strip().split("\\s+", -1)))
+                .filter(words -> words.indexOf(Words.lower(host)) > 0)
+                .findFirst()
+                .map(words -> parse(words.get(0) + ":" + port))
+                .orElse(this);
     }
 
     /** The port as a number; 0 if it is none. */

@@ -99,7 +99,7 @@ public final class HaproxyDialect implements Dialect {
         leaveOut(section, out, "all host names use dns.servers, with Millrace's timeouts and their records' TTL");
         for (Directive line : section.children("nameserver")) {
             try {
-                HaproxyAddress address = HaproxyAddress.parse(line.arg(1).replaceFirst("^udp[46]?@", ""));
+                HaproxyAddress address = model.withoutName(line, line.arg(1).replaceFirst("^udp[46]?@", ""));
                 if (address.isHostName() || address.isUnix() || address.text().contains("$")) {
                     throw new Untranslatable("a name server needs an IP address; write it in dns.servers");
                 }

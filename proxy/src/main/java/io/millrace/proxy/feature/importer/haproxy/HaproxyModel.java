@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.ImportException;
 import io.millrace.proxy.feature.importer.core.SourceFile;
+import io.millrace.proxy.feature.importer.core.SystemFiles;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -37,7 +38,8 @@ final class HaproxyModel {
     private final Map<String, ProxySection> backends = new LinkedHashMap<>();
     private final Map<String, Directive> others = new HashMap<>();
     private final Map<Path, Optional<SourceFile>> files = new HashMap<>();
-    private final Map<ProxySection, Integer> rates = new HashMap<>();
+    private final Map<ProxySection, String> rates = new HashMap<>();
+    private final Map<ProxySection, ProxySection> spares = new HashMap<>();
     private final boolean httpFragment;
 
     HaproxyModel(List<Directive> sections, Map<String, String> environment, Translation out) {
@@ -134,6 +136,11 @@ final class HaproxyModel {
         return backends;
     }
 
+    /** See {@link SpareBackends}. */
+    Map<ProxySection, ProxySection> spares() {
+        return spares;
+    }
+
     /** A section that is no proxy, such as a userlist. */
     Directive section(String kind, String name) {
         Directive section = others.get(kind + " " + name);
@@ -160,9 +167,9 @@ final class HaproxyModel {
                 .orElse(own);
     }
 
-    /** Whether all rules so far compare the table's request rate with this number. */
-    boolean isOnlyRate(ProxySection table, int requests) {
-        return rates.computeIfAbsent(table, first -> requests) == requests;
+    /** Whether all rules so far compare the table's request rate with this one. */
+    boolean isOnlyRate(ProxySection table, String rate) {
+        return rates.computeIfAbsent(table, first -> rate).equals(rate);
     }
 
     /** Whether a rule takes the client's address from the X-Forwarded-For of some proxies. */
@@ -212,6 +219,18 @@ final class HaproxyModel {
                 .findFirst()
                 .filter(time -> time.compareTo(Words.DAY) <= 0)
                 .orElse(null);
+    }
+
+    /** An address where Millrace takes no host name. The import asks no name server. */
+    HaproxyAddress withoutName(Directive line, String word) {
+        HaproxyAddress address = HaproxyAddress.parse(word);
+        if (address.isHostName()) {
+            address = address.resolvedIn(SystemFiles.lines("/etc/hosts", out));
+            if (!address.isHostName()) {
+                out.needsAction(line, "the host name became its address in /etc/hosts; check it on each node");
+            }
+        }
+        return address;
     }
 
     /** Where to look for a file that a line names. */

@@ -37,9 +37,27 @@ final class HeaderRules {
     }
 
     static boolean handles(ProxyRule rule) {
-        return rule.action().matches("(set|add|del|replace)-header|replace-value|r(eq|sp)(add|i?del)|rspi?rep")
+        return rule.action()
+                        .matches(
+                                "(set|add|del|replace)-header|default header|replace-value|r(eq|sp)(add|i?del)|rspi?rep")
                 || (rule.action().matches("reqi?rep")
                         && OLD_REPLACEMENT.matcher(rule.arg(0)).matches());
+    }
+
+    /** A response rule without its test of the header that it edits, where an edit alone has the same effect. */
+    static ProxyRule withoutOwnTest(ProxyRule rule) {
+        String test = Words.lower(rule.soleTest()).replace(" shdr", " res.hdr").replace("res.fhdr", "res.hdr");
+        String name = Pattern.quote("(" + Words.lower(rule.arg(0)) + ")");
+        if (rule.action().matches("(set|add)-header")
+                && test.matches("unless res.hdr" + name + " -m found|if res.hdr_cnt" + name + " (eq )?0")) {
+            return rule.unconditional("default header", rule.args());
+        }
+        // A cookie that has the attribute already means the same with it twice.
+        String attribute = test.replaceFirst("^unless res.hdr\\(set-cookie\\)(,lower| -i)? -m sub (-i )?", "");
+        boolean appends = attribute.matches("secure|httponly")
+                && needsHeader(rule).equalsIgnoreCase("Set-Cookie")
+                && rule.arg(rule.args().size() - 1).matches("(?i)\\\\1; ?" + attribute);
+        return appends ? rule.unconditional(rule.action(), rule.args()) : rule;
     }
 
     /** The header that a rule changes only if it is there; otherwise "". */
@@ -84,7 +102,8 @@ final class HeaderRules {
         }
         switch (rule.action()) {
             case "set-header" -> edit(state, statuses, rule.arg(0), true, format.template(rule.arg(1), state));
-            case "add-header" -> edit(state, statuses, rule.arg(0), false, format.template(rule.arg(1), state));
+            case "add-header", "default header" ->
+                edit(state, statuses, rule.arg(0), false, format.template(rule.arg(1), state));
             case "del-header" -> {
                 String method = Objects.requireNonNullElse(Words.after(rule.args(), "-m"), "str");
                 switch (method) {
@@ -167,7 +186,7 @@ final class HeaderRules {
     private void byPattern(RuleState state, List<String> statuses, @Nullable String name, String regex, String to) {
         HeaderChanges.ByPattern edit = new HeaderChanges.ByPattern(name, Criterion.checkedRegex(regex), to);
         if (rule.isOnResponse()) {
-            state.responseEdits.add(new RuleState.ResponseEdits(statuses, HeaderChanges.NONE.with(edit)));
+            state.responseEdits.add(new RuleState.ResponseEdits(statuses, HeaderChanges.NONE.with(edit), false));
         } else if (edit.removes("upgrade") || edit.removes("connection")) {
             throw preventsUpgrades();
         } else {
@@ -211,12 +230,15 @@ final class HeaderRules {
         List<RuleState.ResponseEdits> edits = state.responseEdits;
         RuleState.ResponseEdits last = edits.isEmpty() ? null : edits.get(edits.size() - 1);
         // A second value needs a mapping of its own, so that it gets a line of its own.
+        boolean ifMissing = rule.action().equals("default header");
         if (last != null
+                && !ifMissing
+                && !last.ifMissing()
                 && last.statuses().equals(statuses)
                 && (removes || last.changes().pending(name).values().isEmpty())) {
-            edits.set(edits.size() - 1, new RuleState.ResponseEdits(statuses, change.apply(last.changes())));
+            edits.set(edits.size() - 1, new RuleState.ResponseEdits(statuses, change.apply(last.changes()), false));
         } else {
-            edits.add(new RuleState.ResponseEdits(statuses, change.apply(HeaderChanges.NONE)));
+            edits.add(new RuleState.ResponseEdits(statuses, change.apply(HeaderChanges.NONE), ifMissing));
         }
     }
 }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class HealthCheckTranslator {
 
-    private static final String KINDS = "option (httpchk|smtpchk|ssl-hello-chk|(tcp|mysql|pgsql|redis|ldap)-check)";
+    private static final String KINDS =
+            "option (httpchk|smtpchk|ssl-hello-chk|(tcp|mysql|pgsql|redis|ldap|external)-check)";
     private static final List<String> SHARED_OPTIONS = List.of("check", "inter", "rise", "fall", "addr", "check-ssl");
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
 
@@ -123,7 +124,7 @@ final class HealthCheckTranslator {
                 }
             }
             probe(kind, rules, owner, tls);
-            if (!String.valueOf(check.get("type")).matches("tcp|http")) {
+            if (!String.valueOf(check.get("type")).matches("tcp|http|command")) {
                 boolean hello = kind != null && kind.name().equals("option ssl-hello-chk");
                 boolean inherited = inherits && server.has("ssl") && !check.has("port");
                 check.putAll(
@@ -141,7 +142,10 @@ final class HealthCheckTranslator {
                                                         ? null
                                                         : server.options().get("verifyhost")));
             }
-            if (!inherits && pool.has("proxy-protocol") && (server.has("check-send-proxy") == check.has("port"))) {
+            if (!inherits
+                    && !check.has("command")
+                    && pool.has("proxy-protocol")
+                    && (server.has("check-send-proxy") == check.has("port"))) {
                 check.put("proxy-protocol", server.has("check-send-proxy") ? pool.get("proxy-protocol") : "off");
             }
             timing(server, owner);
@@ -168,12 +172,37 @@ final class HealthCheckTranslator {
             request(kind, rules);
             rules.stream().filter(rule -> rule.name().endsWith("expect")).forEach(this::expect);
             check.put("drain-on-404", owner.has("http-check disable-on-404") ? true : null);
+        } else if (kind != null && kind.name().equals("option external-check")) {
+            command(kind, owner);
         } else if (kind != null && kind.name().equals("option ssl-hello-chk")) {
             check.put("type", "tls");
         } else {
             List<Mapping> steps = kind == null ? List.of() : CheckSteps.of(kind, rules);
             check.put("type", tls ? "tls" : "tcp").put("steps", steps.isEmpty() ? null : steps);
         }
+    }
+
+    /** The script is constant; the source's words are only its arguments. */
+    private void command(Directive option, ProxySection owner) {
+        if (!owner.value("external-check command").startsWith("/")) {
+            throw new Untranslatable("it needs an external-check command with an absolute path; write one");
+        }
+        String script = "PATH=$1 HAPROXY_PROXY_NAME=$2 HAPROXY_SERVER_ADDR=$MILLRACE_ADDRESS"
+                + " HAPROXY_SERVER_PORT=$MILLRACE_PORT HAPROXY_SERVER_NAME=$MILLRACE_NAME"
+                + " \"$0\" NOT_USED NOT_USED \"$MILLRACE_ADDRESS\" \"$MILLRACE_PORT\"";
+        String path = owner.has("external-check path") ? owner.value("external-check path") : "/usr/bin:/bin";
+        check.put("type", "command")
+                .put("port", null)
+                .put("address", null)
+                .put(
+                        "command",
+                        List.of("/bin/sh", "-c", script, owner.value("external-check command"), path, owner.name()));
+        model.out()
+                .needsAction(
+                        option,
+                        pool,
+                        "the program runs as Millrace's user, without chroot or the listener's address, and gets the server's"
+                                + " host as its name; make sure that it works so");
     }
 
     private void request(Directive option, List<Directive> rules) {

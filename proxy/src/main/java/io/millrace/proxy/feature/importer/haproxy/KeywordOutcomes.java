@@ -30,7 +30,8 @@ final class KeywordOutcomes {
             stats http-request, stats scope, http-reuse, option http-server-close, option http-tunnel, timeout client-hs,
             tune.bufsize, tune.http.maxhdr, tune.h2.max-concurrent-streams, tune.h2.fe.max-concurrent-streams,
             tune.h2.fe.max-total-streams, tune.ssl.lifetime, option http-buffer-request,
-            rsprep, rspirep, errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error""");
+            rsprep, rspirep, errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error, option external-check,
+            external-check command""");
 
     private static final Set<String> TUNING = names("""
             daemon, master-worker, chroot, user, group, uid, gid, pidfile, nbproc, nbthread, thread-groups,
@@ -138,8 +139,6 @@ final class KeywordOutcomes {
                 || name.matches("(no option|http-(request|response|after-response|check)|tcp-check) .*")
                 || name.matches("tcp-request (connection|session|content) .*")) {
             out.translated(line);
-        } else if (name.matches("(option )?external-check.*")) {
-            out.refused(line, "write a health-check of type command; its program gets other arguments");
         }
     }
 

@@ -132,7 +132,9 @@ final class ListenerRouting {
         }
         NamedCache.write(routes);
         // The listener's auth would run before a route's limit, which would then not count wrong passwords.
-        if (routes.stream().noneMatch(route -> route.body().has("rate-limit"))) {
+        if (routes.stream()
+                .noneMatch(
+                        route -> route.body().has("rate-limit") || route.body().has("concurrency-limit"))) {
             moveToListener("auth", routes);
         }
         moveToListener("response-headers", routes);

@@ -142,7 +142,7 @@ final class LocalResponses {
             }
             HeaderChanges.ByPattern cut =
                     new HeaderChanges.ByPattern("Location", "(?i)^(https?://)" + host.group(2), "$1");
-            state.responseEdits.add(new RuleState.ResponseEdits(List.of(), HeaderChanges.NONE.with(cut)));
+            state.responseEdits.add(new RuleState.ResponseEdits(List.of(), HeaderChanges.NONE.with(cut), false));
             return host.replaceFirst("$1]");
         });
         int status = Words.number(options.getOrDefault("code", "302"));
@@ -193,7 +193,7 @@ final class LocalResponses {
         if (cookie != null) {
             String value = Words.expandable(Words.literal(cookie + attributes));
             state.responseEdits.add(
-                    new RuleState.ResponseEdits(List.of(), HeaderChanges.NONE.add("Set-Cookie", value)));
+                    new RuleState.ResponseEdits(List.of(), HeaderChanges.NONE.add("Set-Cookie", value), false));
         }
     }
 }

@@ -98,6 +98,12 @@ final class PoolBalancing {
             out.needsAction(
                     line, pool, "servers without a plain cookie value get signed ones; give all nodes one secret-file");
         }
+        if (servers.stream().anyMatch(server -> server.has("backup") && server.has("cookie"))) {
+            out.needsAction(
+                    line,
+                    pool,
+                    "sessions on a backup move when a primary returns; to keep them, delete failover.overprovisioning");
+        }
         if (options.contains("maxidle") || options.contains("maxlife")) {
             out.needsAction(line, pool, "cookies with dates are not recognized, so their clients move once");
         }
@@ -129,7 +135,9 @@ final class PoolBalancing {
                                         options.contains("secure") || sameSite.equals("none") ? "always" : "never")
                                 .put("http-only", options.contains("httponly") ? null : false)
                                 .put("same-site", sameSite.isEmpty() ? null : sameSite)
-                                .put("no-cache", options.contains("nocache") ? true : null)));
+                                .put(
+                                        "no-cache",
+                                        (options.contains("nocache") || options.contains("postonly")) ? true : null)));
         out.differs(line, pool, "the cookie has SameSite, is set only if it changes, and does not reach the backends");
     }
 

@@ -157,7 +157,12 @@ final class PoolSettings {
         String sni = server.option("sni");
         String name = sni.matches("str\\([\\w.-]+\\)") ? sni.substring(4, sni.length() - 1) : null;
         tls.put("server-name", server.options().getOrDefault("verifyhost", name));
-        if (!tls.has("server-name") && !sni.isEmpty()) {
+        if (!tls.has("server-name")
+                && !sni.isEmpty()
+                && !tls.has("verify")
+                && !server.address().isHostName()) {
+            out.refused(server.line(), "the name to verify cannot come from the request; set tls.server-name");
+        } else if (!tls.has("server-name") && !sni.isEmpty()) {
             out.needsAction(
                     server.line(), pool, "SNI is the endpoint's own name; if it needs another, set tls.server-name");
         }
@@ -281,7 +286,9 @@ final class PoolSettings {
                 } else if (!server.has("backup") || single) {
                     primary.add(endpoint(server, address, single));
                 } else {
-                    if (backups.isEmpty() || (!backend.has("option allbackups") && backups.size() < MAX_TIER)) {
+                    boolean oneZone =
+                            backend.has("option allbackups") || model.spares().containsKey(backend);
+                    if (backups.isEmpty() || (!oneZone && backups.size() < MAX_TIER)) {
                         backups.add(new ArrayList<>());
                     }
                     backups.get(backups.size() - 1).add(endpoint(server, address, false));
@@ -307,7 +314,10 @@ final class PoolSettings {
 
     private Object endpoint(ServerLine server, String address, boolean single) {
         int weight = server.has("weight") && !single ? Math.min(256, Words.number(server.option("weight"))) : 1;
-        boolean ownPort = pool.get("health-check") instanceof Mapping check && !check.has("port") && server.has("port");
+        boolean ownPort = pool.get("health-check") instanceof Mapping check
+                && !check.has("port")
+                && !check.has("command")
+                && server.has("port");
         int checkPort = ownPort ? Words.number(server.option("port")) : 0;
         Mapping endpoint = Mapping.of("address", address)
                 .put("weight", weight == 1 ? null : weight)

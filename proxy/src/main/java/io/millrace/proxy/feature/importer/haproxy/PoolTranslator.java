@@ -68,6 +68,15 @@ final class PoolTranslator {
             backend.matching("server|server-template")
                     .forEach(line ->
                             model.guard(line, () -> lines.add(ServerLine.read(line, backend, model.global()))));
+            ProxySection spare = model.spares().get(backend);
+            if (spare != null) {
+                enter(spare);
+                spare.matching("server|server-template")
+                        .forEach(line -> model.guard(
+                                line,
+                                () -> lines.add(ServerLine.read(line, spare, model.global())
+                                        .asBackup())));
+            }
             return lines;
         });
     }

@@ -2,6 +2,8 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.feature.importer.core.Directive;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,6 +22,8 @@ record ProxyRule(
         List<String> args,
         List<String> condition,
         List<String> alsoAcl) {
+
+    private static final Pattern SOLE_ACL = Pattern.compile("(if|unless) (! ?)?(?:\\{ ([^{}]+) }|(\\S+))");
 
     static ProxyRule of(Directive line, ProxySection section) {
         List<String> words = line.args();
@@ -41,6 +45,23 @@ record ProxyRule(
 
     ProxyRule changed(String otherAction, List<String> otherArgs, List<String> acl) {
         return new ProxyRule(line, section, ruleSet, otherAction, otherArgs, condition, acl);
+    }
+
+    /** A condition of one ACL of one line, as "if WORDS" or "unless WORDS"; "" for any other. */
+    String soleTest() {
+        Matcher sole = SOLE_ACL.matcher(String.join(" ", condition));
+        if (!sole.matches()
+                || (sole.group(3) == null && section.acl(sole.group(4)).size() != 1)) {
+            return "";
+        }
+        String words = sole.group(3) != null
+                ? sole.group(3)
+                : String.join(" ", Words.from(section.acl(sole.group(4)).get(0).args(), 1));
+        return (sole.group(1).equals("if") == (sole.group(2) == null) ? "if " : "unless ") + words;
+    }
+
+    ProxyRule unconditional(String otherAction, List<String> otherArgs) {
+        return new ProxyRule(line, section, ruleSet, otherAction, otherArgs, List.of(), List.of());
     }
 
     String arg(int index) {

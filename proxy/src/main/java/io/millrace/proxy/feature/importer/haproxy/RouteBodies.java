@@ -21,7 +21,9 @@ final class RouteBodies {
         if (!bind.http()) {
             return body;
         }
-        body.put("auth", state.policies.get("auth")).put("rate-limit", state.policies.get("rate-limit"));
+        body.put("auth", state.policies.get("auth"))
+                .put("rate-limit", state.policies.get("rate-limit"))
+                .put("concurrency-limit", state.policies.get("concurrency-limit"));
         ProxySection backend = state.backend;
         if (action.has("pool") && backend != null) {
             body.put("retries", retries(backend))
@@ -54,8 +56,8 @@ final class RouteBodies {
         for (RuleState.ResponseEdits edit : state.responseEdits) {
             edit.changes()
                     .write()
-                    .forEach(step -> edits.add(
-                            Mapping.of("status", oneOrList(edit.statuses())).putAll(step)));
+                    .forEach(step -> edits.add(Mapping.of("status", oneOrList(edit.statuses()))
+                            .putAll(edit.ifMissing() ? Mapping.of("default", step.get("add")) : step)));
         }
         return body.put("response-headers", oneOrList(edits));
     }

@@ -66,7 +66,7 @@ final class RuleActions {
             rewrite(PathRules.read(rule, known, model.out()), state);
         } else if (action.startsWith("track-sc")) {
             state.trackers.putIfAbsent(
-                    action.substring("track-sc".length()), AccessPolicies.tracker(rule, state, model));
+                    action.substring("track-sc".length()), AccessPolicies.tracker(rule, state, model, bind.http()));
         } else if (action.equals("disable-l7-retry")) {
             state.policies.put("retries", Mapping.of("count", 0));
         } else if (action.equals("wait-for-body")) {

@@ -33,6 +33,12 @@ final class RuleOrder {
 
     List<ProxyRule> frontend(ProxySection frontend, boolean http) {
         List<ProxyRule> rules = rules(frontend, "tcp-request content .*");
+        // A last accept only ends the wait for data.
+        if (!rules.isEmpty()
+                && rules.get(rules.size() - 1).allows()
+                && rules.get(rules.size() - 1).condition().equals(List.of("if", "HTTP"))) {
+            rules.remove(rules.size() - 1);
+        }
         Directive monitor = frontend.last("monitor-uri");
         if (http && monitor != null) {
             List<String> path = List.of("path", monitor.arg(0).replaceFirst("\\?.*", ""));
@@ -40,7 +46,10 @@ final class RuleOrder {
         }
         rules.addAll(http ? http(frontend) : List.of());
         for (ProxyRule rule : rules(frontend, "use_backend")) {
-            model.guard(rule.line(), () -> rules.addAll(rule.arg(0).contains("%") ? expanded(rule) : List.of(rule)));
+            model.guard(
+                    rule.line(),
+                    () -> rules.addAll(
+                            rule.arg(0).contains("%") ? expanded(rule) : List.of(SpareBackends.merge(rule, model))));
         }
         return rules;
     }
@@ -67,7 +76,7 @@ final class RuleOrder {
             sections.forEach(section -> rules.addAll(rules(section, "http-response .*", "rspi?(del|rep)", "rspadd")));
         }
         sections.forEach(section -> rules.addAll(rules(section, "http-after-response .*")));
-        return rules;
+        return rules.stream().map(HeaderRules::withoutOwnTest).toList();
     }
 
     private static List<ProxyRule> http(ProxySection section) {

@@ -17,11 +17,16 @@ final class RuleState {
     /** A variable holds a sample of the request as it was then. The sample is null if it is not known. */
     record Variable(@Nullable SampleExpression sample, RuleState then) {}
 
-    /** The key and the stick table of a track-sc rule. The table is null if a rate-limit cannot count that way. */
-    record Tracker(SampleExpression key, @Nullable ProxySection table) {}
+    /**
+     * The key and the stick table of a track-sc rule.
+     *
+     * @param table null if a rate-limit cannot count that way
+     * @param perRequest whether it runs for each request, which HAProxy then counts as a connection
+     */
+    record Tracker(SampleExpression key, @Nullable ProxySection table, boolean perRequest) {}
 
-    /** The edits of responses with these statuses; of all, if there are none. */
-    record ResponseEdits(List<String> statuses, HeaderChanges changes) {}
+    /** The edits of responses with these statuses; of all, if there are none. With ifMissing, they are defaults. */
+    record ResponseEdits(List<String> statuses, HeaderChanges changes, boolean ifMissing) {}
 
     final Map<String, Variable> variables = new HashMap<>();
     final Map<String, Tracker> trackers = new HashMap<>();

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.feature.importer.core.Directive;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -50,6 +51,12 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
             throw new Untranslatable("Millrace has no FastCGI; put a web server in front of the application");
         }
         return new ServerLine(line, line.arg(0), address, options);
+    }
+
+    ServerLine asBackup() {
+        Map<String, String> changed = new HashMap<>(options);
+        changed.put("backup", "");
+        return new ServerLine(line, name, address, changed);
     }
 
     boolean has(String option) {

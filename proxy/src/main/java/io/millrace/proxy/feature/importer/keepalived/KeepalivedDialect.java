@@ -58,7 +58,15 @@ public final class KeepalivedDialect implements Dialect {
                 case "virtual_server_group" -> out.ignored(directive);
                 case "global_defs" -> globals(directive, out);
                 case "vrrp_script", "vrrp_track_process", "vrrp_track_file", "track_file" -> {
-                    out.differs(directive, VrrpInstances.USES_READY);
+                    boolean watchesBalancer = directive.children().stream()
+                            .anyMatch(line -> String.join(" ", line.args()).matches("(?i).*(haproxy|nginx).*"));
+                    if (watchesBalancer) {
+                        out.differs(directive, VrrpInstances.USES_READY);
+                    } else {
+                        out.needsAction(
+                                directive,
+                                "only Millrace's /ready moves the addresses; to follow another service, see ha.track");
+                    }
                     directive.children().forEach(out::translated);
                 }
                 case "vrrp_sync_group" -> {

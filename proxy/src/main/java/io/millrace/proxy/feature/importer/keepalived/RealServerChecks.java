@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
+import io.millrace.proxy.feature.ha.HaConfig;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -61,14 +63,17 @@ final class RealServerChecks {
         KeepalivedBlock settings = new KeepalivedBlock(real, out);
         Timers timers = inherited.in(settings);
         String host = settings.word(inheritedHost, "virtualhost");
-        settings.refuse("(MISC|DNS|FILE|BFD|UDP)_CHECK", "write a health-check of type command or udp");
+        settings.refuse("(DNS|FILE|BFD|UDP)_CHECK", "write a health-check of type command or udp");
         List<Directive> checkers = real.children().stream()
-                .filter(child -> child.name().matches("(HTTP|SSL)_GET|(TCP|SMTP|PING)_CHECK"))
+                .filter(child -> child.name().matches("(HTTP|SSL)_GET|(TCP|SMTP|PING|MISC)_CHECK"))
                 .toList();
         for (Directive checker : checkers) {
             Mapping check = check(checker, real, timers, host);
             if (!pool.has("health-check")) {
                 pool.put("health-check", check);
+            } else if (!Objects.equals(
+                    check.get("command"), pool.child("health-check").get("command"))) {
+                out.refusedGuard(checker, "a pool has one check; write one command that reads MILLRACE_ADDRESS");
             } else if (!check.equals(pool.get("health-check"))) {
                 out.differs(checker, pool, "a pool has one health check, so the first is used for all servers");
             }
@@ -83,6 +88,7 @@ final class RealServerChecks {
             case "HTTP_GET" -> request(checker, block, check.put("type", "http"), host);
             case "SSL_GET" -> request(checker, block, check.put("type", "https").put("verify", false), host);
             case "PING_CHECK" -> check.put("type", "icmp");
+            case "MISC_CHECK" -> command(checker, block, real, check);
             default -> check.put("type", "tcp");
         }
         if (checker.name().equals("SMTP_CHECK")) {
@@ -106,11 +112,28 @@ final class RealServerChecks {
                                 : port)
                 .put("source", source == null ? null : source.arg(0))
                 .put("interval", timers.interval())
-                .put("timeout", timers.timeout())
+                .put("timeout", block.seconds(timers.timeout(), SHORTEST, Duration.ofMinutes(1), "misc_timeout"))
                 .put("rise", 1)
                 .put("fall", timers.retries() + 1)
                 .put("fast-interval", Collections.min(List.of(timers.retryDelay(), timers.interval())))
                 .put("longest-interval", timers.interval());
+    }
+
+    /** The real server's address becomes a variable, so that all servers have the same command. */
+    private void command(Directive checker, KeepalivedBlock block, Directive real, Mapping check) {
+        Directive path = block.last("misc_path");
+        String line = path == null ? "" : String.join(" ", path.args());
+        if (!line.matches(HaConfig.COMMAND_FORM)) {
+            out.refusedGuard(checker, "misc_path needs an absolute path with plain arguments; wrap it in a script");
+            check.put("type", "tcp");
+            return;
+        }
+        String general =
+                line.replaceAll("(?<![\\w.])" + Pattern.quote(real.arg(0)) + "(?![\\w.])", "\\$MILLRACE_ADDRESS");
+        check.put("type", "command").put("command", List.of("/bin/sh", "-c", general));
+        block.refuseGuard("misc_dynamic", "only exit code 0 passes, and it sets no weight; change the script");
+        block.last("user");
+        out.needsAction(checker, pool, "the program runs as Millrace's user; make sure that it can");
     }
 
     private void request(Directive checker, KeepalivedBlock block, Mapping check, String inheritedHost) {

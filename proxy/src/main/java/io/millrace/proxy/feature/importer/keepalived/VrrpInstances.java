@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.keepalived;
 import io.millrace.proxy.feature.ha.HaConfig;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.SystemFiles;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.core.UniqueNames;
 import java.time.Duration;
@@ -41,6 +42,7 @@ final class VrrpInstances {
             return;
         }
         protection(block, vrrp, own);
+        routes(instance, vrrp);
         scripts(instance, vrrp);
         syncGroup(instance, vrrp);
         out.needsAction(
@@ -106,6 +108,30 @@ final class VrrpInstances {
         out.needsAction(authentication, vrrp, "the password is not copied; write it into the file " + name);
     }
 
+    private void routes(Directive instance, Mapping vrrp) {
+        for (String key : List.of("routes", "rules")) {
+            for (Directive list : instance.children("virtual_" + key)) {
+                out.translated(list);
+                for (Directive entry : list.children()) {
+                    String line = String.join(" ", entry.args());
+                    if (line.matches(HaConfig.ROUTE_FORM)) {
+                        out.translated(entry);
+                        vrrp.append(key, line);
+                    } else {
+                        out.refusedGuard(entry, "only words and addresses are copied; correct it");
+                    }
+                }
+            }
+        }
+    }
+
+    /** Keepalived prefers this user to root wherever it exists. */
+    private String implicitUser() {
+        return SystemFiles.lines("/etc/passwd", out).anyMatch(line -> line.startsWith("keepalived_script:"))
+                ? "keepalived_script"
+                : "root";
+    }
+
     /** A group's scripts go to its first instance, which changes its state with the group. */
     private void syncGroup(Directive instance, Mapping vrrp) {
         for (Directive group : file) {
@@ -131,7 +157,9 @@ final class VrrpInstances {
             }
             String state =
                     script.name().equals("notify") ? "any" : script.name().substring("notify_".length());
-            String user = script.args().size() > 1 ? script.arg(1) : defaultUser == null ? "root" : defaultUser.arg(0);
+            String user = script.args().size() > 1
+                    ? script.arg(1)
+                    : defaultUser == null ? implicitUser() : defaultUser.arg(0);
             Mapping notify = vrrp.child("notify");
             if (!script.arg(0).matches(HaConfig.COMMAND_FORM)
                     || !user.matches("[\\w-]+")
@@ -182,7 +210,7 @@ final class VrrpInstances {
         block.differ("preempt_delay", vrrp, "a node preempts as soon as it is ready");
         block.differ("lvs_sync_daemon.*", vrrp, "connections are not replicated; `cluster` shares sticky sessions");
         block.differ("smtp_alert", vrrp, NO_MAIL);
-        block.refuseGuard("virtual_routes|virtual_rules|check_unicast_src", COPY_BY_HAND);
+        block.refuseGuard("check_unicast_src", COPY_BY_HAND);
         block.refuse("use_vmac|vmac_xmit_base|use_ipvlan", COPY_BY_HAND);
         return vrrp;
     }

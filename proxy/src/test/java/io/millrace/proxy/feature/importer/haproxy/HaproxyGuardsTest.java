@@ -7,6 +7,8 @@ import io.millrace.proxy.feature.importer.Imports;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,13 @@ final class HaproxyGuardsTest {
             option http-server-close ; idle-connections: {max: 0}
             server b 10.0.0.2:80 max-reuse 0 ; idle-connections: {max: 0}
             server b 10.0.0.2:80 pool-max-conn 7 ; idle-connections: {max: 7}
+            @CONN|@TRACK src|http-request deny if { sc0_conn_cur ge 3 } ; concurrency-limit: {max: 2 group: web}
+            @CONN|@TRACK src|http-request deny if { sc_conn_rate(0) gt 3 } ; rate: 3/9s
+            cookie S insert postonly|server b 10.0.0.2:80 cookie b ; no-cache: true
+            http-response set-header A 1 unless { res.hdr(a) -m found }|http-response set-header B 2 ; {default: {A: '1'}}
+            option external-check|external-check command /bin/true|server b 10.0.0.2:80 check ; type: command
+            @SPARE ; name: backup tier: 1 endpoints: ['10.0.0.3:80' '10.0.0.4:80']
+            http-request deny if { hdr_len(x-k) 3 } ; ^.{3}$
             retry-on none ; retries: {count: 0}
             retry-on conn-failure|retries 1 ; retries: {count: 0}
             retries 1 ; retries: {count: 1}
@@ -89,6 +98,10 @@ final class HaproxyGuardsTest {
             @TABLE|@TRACK hdr_ip(x-forwarded-for,-1)|@LIMIT ; no plain limit
             @TABLE|http-request set-header X-K %[src]|@TRACK hdr(x-k)|@LIMIT ; no plain limit
             @TABLE|@TRACK src if { url_sub login }|@LIMIT ; without the query
+            @CONN|tcp-request connection track-sc0 src|http-request deny if { sc0_conn_cur ge 3 } ; not its connections
+            @SPARE|http-request deny if { path /a } ; live servers
+            @SPARE|frontend other|bind :81|default_backend p ; live servers
+            http-response set-header A 1 unless { res.hdr(b) -m found } ; res.hdr
             rate-limit sessions 10 ; not of connections
             global|maxsslconn 10 ; maxsslconn
             global|harden.reject-privileged-ports.tcp on ; harden
@@ -135,6 +148,32 @@ final class HaproxyGuardsTest {
     }
 
     @Test
+    void aVerifiedNameFromTheRequestIsRefused() throws Exception {
+        assertThat(imported("backend b|server b 10.0.0.2:443 ssl sni req.hdr(host)")
+                        .toString())
+                .contains("cannot come from the request");
+    }
+
+    @Test
+    void aLimitOnTheLengthMatchesExactlyTheLargerNumbers() {
+        for (int limit : new int[] {0, 8, 9, 10, 99, 190, 1024}) {
+            var above = Pattern.compile(AclTranslator.numbersAbove(limit)).asPredicate();
+            assertThat(IntStream.range(0, 11_000))
+                    .as("limit %d", limit)
+                    .allMatch(length -> above.test("0".repeat(length % 2) + length) == (length > limit));
+        }
+    }
+
+    @Test
+    void aBindGetsOnlyTheAddressOfItsOwnName() {
+        String hosts = "10.0.0.1 lb2 # lb\n\n10.0.0.2\tlb.test LB\n";
+        assertThat(HaproxyAddress.parse("lb:80").resolvedIn(hosts.lines()).text())
+                .isEqualTo("10.0.0.2:80");
+        assertThat(HaproxyAddress.parse("other:80").resolvedIn(hosts.lines()).isHostName())
+                .isTrue();
+    }
+
+    @Test
     void theDenialsOfABackendNeedItsFrontend() throws Exception {
         assertThat(flat(Imports.of(directory, "haproxy.cfg", "backend b\nhttp-request deny\nserver a 10.0.0.1:80\n")))
                 .contains("unresolved-import", "need a listener");
@@ -143,6 +182,11 @@ final class HaproxyGuardsTest {
     private ImportResult imported(String lines) throws Exception {
         String source = ("cache c|defaults|mode http|listen web|bind :80|server a 10.0.0.1:80|" + lines)
                 .replace("@TLS", "bind :443 ssl crt a.pem")
+                .replace("@CONN", "stick-table type ip size 1k store conn_cur,conn_rate(9s)")
+                .replace(
+                        "@SPARE",
+                        "use_backend s if { nbsrv(p) lt 1 }|default_backend p|backend p|server p 10.0.0.2:80 check"
+                                + "|backend s|server s 10.0.0.3:80 check|server t 10.0.0.4:80 check")
                 .replace("@USE", "http-request cache-use c")
                 .replace("@STORE", "http-response cache-store c")
                 .replace("@TABLE", "stick-table type ip size 1k store http_req_rate(1500)")

@@ -68,7 +68,7 @@ final class KeepalivedImportTest {
     void instancesKeepTheirAddressesGroupsAndScripts() throws Exception {
         ImportResult result = imported("vrrp_sync_group g {\ngroup { a b }\nnotify \"/bin/true x\" nobody\n}\n"
                 + INSTANCE.formatted("a", 100, "strict_mode", "192.0.2.10")
-                + INSTANCE.formatted("b", 90, "notify_master /bin/true", "192.0.2.11 dev eth1"));
+                + INSTANCE.replace("51", "52").formatted("b", 90, "notify_master /bin/true", "192.0.2.11 dev eth1"));
         assertThat(generated(result))
                 .containsSubsequence(
                         "priority 100",
@@ -232,6 +232,21 @@ final class KeepalivedImportTest {
         ImportResult result =
                 imported(top.replace('|', '\n') + "\n" + INSTANCE.formatted("web", 100, inInstance, "192.0.2.10"));
         assertThat(result.yaml()).containsPattern("(?s)unresolved-import:.*" + named + ".*\nadmin:");
+    }
+
+    @Test
+    void routesAndOneScriptForAllServersAreTranslated() throws Exception {
+        String source =
+                INSTANCE.formatted("web", 100, "virtual_routes { 10.1.0.0/16 via 192.0.2.1 }", "192.0.2.10") + """
+                virtual_server 192.0.2.10 80 {
+                    real_server 10.0.0.1 80 { MISC_CHECK { misc_path "/bin/true 10.0.0.1 10.0.0.11" } }
+                    real_server 10.0.0.2 80 { MISC_CHECK { misc_path "/bin/true 10.0.0.2 10.0.0.11" } }
+                }
+                """;
+        ImportResult result = imported(source);
+        Imports.valid(directory, result);
+        assertThat(result.yaml()).contains("10.1.0.0/16 via 192.0.2.1", "/bin/true $MILLRACE_ADDRESS 10.0.0.11");
+        assertThat(imported(source.replace("true 10.0.0.2", "false")).yaml()).contains("unresolved-import");
     }
 
     @Test
