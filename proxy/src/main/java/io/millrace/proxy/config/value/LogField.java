@@ -34,6 +34,8 @@ public enum LogField {
     /** The query with its question mark, unless it is empty. */
     QUERY_SUFFIX,
     HOST,
+    /** The same in lower case. */
+    HOST_LOWER,
     /** Method, target and protocol, as in a request line. */
     REQUEST,
     STATUS,

@@ -98,7 +98,7 @@ public final class UrlParts {
             } else if (part instanceof LogPart.Known known) {
                 shape.append(
                         switch (known.field()) {
-                            case HOST -> String.valueOf(HOST);
+                            case HOST, HOST_LOWER -> String.valueOf(HOST);
                             case PATH, TARGET -> String.valueOf(PATH);
                             case QUERY_SUFFIX -> String.valueOf(QUERY_SUFFIX);
                             case SCHEME -> "http";

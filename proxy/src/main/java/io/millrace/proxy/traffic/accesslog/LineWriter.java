@@ -4,6 +4,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -69,6 +70,16 @@ final class LineWriter {
         }
     }
 
+    private void lowerCase(AccessRecord record, int slot) {
+        if (record.has(slot)) {
+            quoted(new AsciiString(record.text(), record.start(slot), record.end(slot) - record.start(slot), false)
+                    .toLowerCase()
+                    .toByteArray());
+        } else {
+            nothing();
+        }
+    }
+
     void claim(AccessRecord record, String name) {
         String value = record.claims.get(name);
         user(value == null ? null : value.substring(0, Math.min(value.length(), AccessRecord.MAX_TEXT_BYTES)));
@@ -94,6 +105,7 @@ final class LineWriter {
             case QUERY -> query(record, 1);
             case QUERY_SUFFIX -> query(record, 0);
             case HOST -> text(record, AccessRecord.HOST);
+            case HOST_LOWER -> lowerCase(record, AccessRecord.HOST);
             case REQUEST -> request(record);
             case STATUS -> numberOrNothing(record.course.status());
             case STATUS_COMMON ->

@@ -403,6 +403,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     @Override
+    public boolean isGuardedWith(String suffix) {
+        return settings.routes().isGuardedWith(suffix, routeRequest());
+    }
+
+    @Override
     public RouteRequest routeRequest() {
         return http.routeRequest().set(head, request.client(), request.trusted() ? trustedProxies() : null);
     }

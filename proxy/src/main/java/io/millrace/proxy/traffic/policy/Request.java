@@ -46,6 +46,9 @@ public final class Request {
         /** The request as routes see it. It is valid until the worker routes another one. */
         RouteRequest routeRequest();
 
+        /** Whether the path with this suffix belongs to a route with a check that the request has not passed. */
+        boolean isGuardedWith(String suffix);
+
         /** Whether the headers of a trusted proxy say that the original client used TLS. */
         boolean forwardedSecure();
 

@@ -23,4 +23,9 @@ public interface RequestFilter {
     default boolean needsUser() {
         return false;
     }
+
+    /** Whether this limit has the same count as the other, and is at least as strict. */
+    default boolean covers(RequestFilter other) {
+        return equals(other);
+    }
 }

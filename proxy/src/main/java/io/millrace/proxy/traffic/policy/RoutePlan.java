@@ -69,7 +69,12 @@ public final class RoutePlan {
         int end = rateLimitsEnd;
         for (RoutePlan other : others) {
             for (RequestFilter filter : other.requestFilters) {
-                if (filter.limitsRate() && !filters.contains(filter)) {
+                if (!filter.limitsRate() || filters.stream().anyMatch(own -> own.covers(filter))) {
+                    continue;
+                }
+                if (filters.stream().anyMatch(filter::covers)) {
+                    filters.replaceAll(own -> filter.covers(own) ? filter : own);
+                } else {
                     int last = filters.size()
                             - (int) filters.stream()
                                     .filter(LocalAction.class::isInstance)

@@ -8,6 +8,7 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -36,6 +37,7 @@ public final class Template {
             LogField.SCHEME,
             LogField.METHOD,
             LogField.HOST,
+            LogField.HOST_LOWER,
             LogField.PATH,
             LogField.QUERY,
             LogField.QUERY_SUFFIX,
@@ -109,6 +111,7 @@ public final class Template {
             case REAL_CLIENT -> (request, out) -> writeAddress(request.realClient(), out);
             case METHOD, HOST, PATH, TARGET, QUERY, QUERY_SUFFIX ->
                 (request, out) -> writeText(field, request, escaping, out);
+            case HOST_LOWER -> (request, out) -> writeLowerCaseHost(request, escaping, out);
             case REQUEST ->
                 (request, out) -> {
                     writeText(LogField.METHOD, request, escaping, out);
@@ -165,14 +168,7 @@ public final class Template {
                 escaping.write(head.bytes(), head.pathEnd() + (field == LogField.QUERY ? 1 : 0), head.targetEnd(), out);
             }
         } else if (field == LogField.HOST && head.hostEnd() > head.hostStart()) {
-            int start = out.length();
             escaping.write(head.bytes(), head.hostStart(), head.hostEnd(), out);
-            byte[] written = out.bytes();
-            for (int i = start; i < out.length(); i++) {
-                if (written[i] >= 'A' && written[i] <= 'Z') {
-                    written[i] |= 0x20;
-                }
-            }
         } else if (field == LogField.HOST) {
             // HTTP/1.0 may have no Host; the address that the client connected to stands in.
             String address = IpLiteral.textWithPort(request.client().localAddress());
@@ -186,6 +182,15 @@ public final class Template {
             if (field == LogField.TARGET) {
                 escaping.write(head.bytes(), head.pathEnd(), head.targetEnd(), out);
             }
+        }
+    }
+
+    private static void writeLowerCaseHost(Request request, Escaping escaping, TextBuffer out) {
+        int start = out.length();
+        writeText(LogField.HOST, request, escaping, out);
+        byte[] written = out.bytes();
+        for (int i = start; i < out.length(); i++) {
+            written[i] = (byte) AsciiString.toLowerCase((char) written[i]);
         }
     }
 

@@ -29,11 +29,13 @@ final class Ambiguity<T> {
     /** The same, but guarded ones also take each reading of their own path, and open ones none that they exclude. */
     private final Hosts<T> withAliases;
 
+    private final RouteRules rules;
     private final PathView form;
     private final boolean hasHosts;
     private final boolean hasAliases;
 
     Ambiguity(List<Route<T>> routes, RouteRules rules) {
+        this.rules = rules;
         this.form = rules.form();
         this.withoutAliases = new Hosts<>(
                 routes.stream()
@@ -132,6 +134,36 @@ final class Ambiguity<T> {
             targets.add(other.target());
         }
         return new OtherReadings<>(false, List.copyOf(targets));
+    }
+
+    /** Whether a reading of the path, with a suffix, belongs to a route with a check that the chosen one lacks. */
+    boolean isGuardedWith(String suffix, RouteRequest routed, @Nullable Route<T> chosen) {
+        RequestHead request = routed.head();
+        HostRoutes<T> routes = routesOfHost(withAliases, request);
+        if (routes == null || !routes.anyGuarded()) {
+            return false;
+        }
+        int start = request.pathStart();
+        String path = new String(request.bytes(), start, request.pathEnd() - start, ISO_8859_1);
+        for (String reading : PathReadings.isPlain(request.bytes(), start, request.pathEnd())
+                ? List.of(path)
+                : PathReadings.of(path)) {
+            String extended = reading.substring(0, reading.length() - (reading.endsWith("/") ? 1 : 0)) + suffix;
+            for (Route<T> other : conflicts(routes, List.of(extended), routed, chosen)) {
+                if (other != null
+                        && (chosen == null || !chosen.checks().containsAll(other.checks()))
+                        && !alsoMatches(other, reading, routed)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** If so, the route that has won is an exception from this one, as /login is from a guarded catch-all. */
+    private boolean alsoMatches(Route<T> route, String reading, RouteRequest routed) {
+        HostRoutes<T> alone = routesOfHost(new Hosts<>(List.of(route), rules), routed.head());
+        return alone != null && match(alone, reading, routed) != null;
     }
 
     private @Nullable HostRoutes<T> routesOfHost(Hosts<T> hosts, RequestHead request) {

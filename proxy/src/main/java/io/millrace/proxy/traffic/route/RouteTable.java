@@ -72,6 +72,11 @@ public final class RouteTable<T> {
         return ambiguity != null && ambiguity.mayApplyTo(request.head()) ? ambiguity.of(request, route(request)) : null;
     }
 
+    /** Whether the path with this suffix belongs to a route with a check that the request's own route lacks. */
+    public boolean isGuardedWith(String suffix, RouteRequest request) {
+        return ambiguity != null && ambiguity.isGuardedWith(suffix, request, route(request));
+    }
+
     /** Whether routes see decoded paths, and this one has NUL or climbs above the root. */
     public boolean isUndecodable(RouteRequest request) {
         return form == PathView.DECODED && !request.lookAt(form);

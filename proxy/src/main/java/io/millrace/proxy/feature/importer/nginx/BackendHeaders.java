@@ -21,7 +21,7 @@ final class BackendHeaders {
             "(?i)connection|upgrade|keep-alive|te|trailer|transfer-encoding|content-length|expect|proxy-connection|http2-settings";
 
     static final String HOST_FORM =
-            "(?:[\\w.-]|%\\{host}|\\$\\{\\w+})++(?::(?:[0-9]{1,5}|\\$\\{\\w+}))?|\\[[0-9A-Fa-f:.]+](?::[0-9]+)?";
+            "(?:[\\w.-]|%\\{host(?:_lower)?}|\\$\\{\\w+})++(?::(?:[0-9]{1,5}|\\$\\{\\w+}))?|\\[[0-9A-Fa-f:.]+](?::[0-9]+)?";
 
     private BackendHeaders() {}
 

@@ -30,7 +30,7 @@ final class NginxVariables {
     private static final Pattern REFERENCE = Pattern.compile("\\$([1-9])|\\$(\\w+)|\\$\\{(\\w+)}");
 
     private static final Map<String, String> IN_MILLRACE = Map.ofEntries(
-            Map.entry("host", "host"),
+            Map.entry("host", "host_lower"),
             Map.entry("request_uri", "target"),
             Map.entry("args", "query"),
             Map.entry("request_method", "method"),

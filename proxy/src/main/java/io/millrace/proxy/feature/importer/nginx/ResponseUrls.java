@@ -100,7 +100,7 @@ final class ResponseUrls {
         }
         boolean hasPort = scope.value("port_in_redirect", "on").equals("on")
                 && !server.port().matches(server.secure() ? "443|" : "80|");
-        return server.scheme() + "://" + (scope.isOn("server_name_in_redirect") ? server.name() : "%{host}")
+        return server.scheme() + "://" + (scope.isOn("server_name_in_redirect") ? server.name() : "%{host_lower}")
                 + (hasPort ? ":%{listener_port}" : "") + location;
     }
 

@@ -78,4 +78,9 @@ final class ConcurrencyLimiter implements RequestFilter {
     public boolean needsUser() {
         return key.needsUser();
     }
+
+    @Override
+    public boolean covers(RequestFilter other) {
+        return other instanceof ConcurrencyLimiter limit && slots.equals(limit.slots) && max <= limit.max;
+    }
 }

@@ -29,6 +29,8 @@ final class FileLookup {
     private static final List<ContentCoding> CODINGS =
             List.of(ContentCoding.ZSTD, ContentCoding.BROTLI, ContentCoding.GZIP);
 
+    private record Found(Entry entry, String suffix) {}
+
     private final StaticConfig config;
     private final List<FilePath> index;
     private final @Nullable FilePath fallback;
@@ -79,9 +81,13 @@ final class FileLookup {
             throws IOException {
         List<DocumentRoot> roots = resolve(config.roots());
         FilePath below = path == null || prefix == null ? path : path.below(prefix);
-        Entry file = below == null ? null : first(roots, below);
-        if (file != null && file.attributes().isDirectory()) {
-            file = firstFile(roots, file.relative(), index);
+        Found found = below == null ? null : first(roots, below);
+        if (found != null && !found.entry().attributes().isDirectory()) {
+            return open(found.entry(), found.suffix(), largeBytes, worker);
+        }
+        Entry file = null;
+        if (found != null) {
+            file = firstFile(roots, found.entry().relative(), index);
             // A directory without an index must not take its path away from the pool.
             if (redirects && (file != null || config.elsePool() == null)) {
                 return new LookupResult(Outcome.DIRECTORY);
@@ -93,7 +99,7 @@ final class FileLookup {
                     Path.of(""),
                     List.of(fallback));
         }
-        return file == null ? new LookupResult(Outcome.MISSING) : open(file, largeBytes, worker);
+        return file == null ? new LookupResult(Outcome.MISSING) : open(file, "", largeBytes, worker);
     }
 
     private List<DocumentRoot> resolve(List<Path> directories) throws IOException {
@@ -107,7 +113,7 @@ final class FileLookup {
         return roots;
     }
 
-    private @Nullable Entry first(List<DocumentRoot> roots, FilePath path) throws IOException {
+    private @Nullable Found first(List<DocumentRoot> roots, FilePath path) throws IOException {
         for (DocumentRoot root : roots) {
             Entry plain = root.find(path.relative(), path.name());
             for (String suffix : config.suffixes()) {
@@ -120,7 +126,7 @@ final class FileLookup {
                         && (suffix.equals("/")
                                 ? found.attributes().isDirectory()
                                 : found.attributes().isRegularFile() && !name.trailingSlash())) {
-                    return found;
+                    return new Found(found, suffix);
                 }
             }
         }
@@ -140,8 +146,8 @@ final class FileLookup {
         return null;
     }
 
-    private LookupResult open(Entry original, long largeBytes, Worker worker) throws IOException {
-        LookupResult result = new LookupResult(Outcome.FILE);
+    private LookupResult open(Entry original, String suffix, long largeBytes, Worker worker) throws IOException {
+        LookupResult result = new LookupResult(Outcome.FILE, suffix);
         boolean complete = false;
         try {
             complete = tryAdd(result, original, null, largeBytes, worker);

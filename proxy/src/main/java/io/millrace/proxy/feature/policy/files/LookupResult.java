@@ -22,6 +22,7 @@ final class LookupResult {
     }
 
     private final Outcome outcome;
+    private final String suffix;
 
     /** The original, then the forms in {@link #codings}. */
     private final List<FileVariant> variants = new ArrayList<>(1);
@@ -29,7 +30,17 @@ final class LookupResult {
     private final List<ContentCoding> codings = new ArrayList<>();
 
     LookupResult(Outcome outcome) {
+        this(outcome, "");
+    }
+
+    LookupResult(Outcome outcome, String suffix) {
         this.outcome = outcome;
+        this.suffix = suffix;
+    }
+
+    /** What was appended to the path to find the file, such as .html; otherwise "". */
+    String suffix() {
+        return suffix;
     }
 
     /** Ownership: takes {@code variant}. The original comes first. */

@@ -178,6 +178,9 @@ final class StaticFiles implements LocalAction {
     }
 
     private Decision respond(Request request, LookupResult result) {
+        if (!result.suffix().isEmpty() && request.owner().isGuardedWith(result.suffix())) {
+            return forwardOr(request, NOT_FOUND);
+        }
         return switch (result.outcome()) {
             case FILE -> counted(request, result.variantFor(request).respond(request));
             case DIRECTORY -> counted(request, redirectToDirectory(request.head()));

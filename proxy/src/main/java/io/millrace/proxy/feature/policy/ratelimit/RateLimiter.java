@@ -18,12 +18,16 @@ final class RateLimiter implements RequestFilter {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final LocalResponse RETRY_IN_A_SECOND = tooManyRequests(1);
 
+    private final RateLimitConfig config;
+    private final Buckets buckets;
     private final LimitKey key;
     private final LimitKey.Lookup takeToken;
     private final PolicyCounter allowed;
     private final PolicyCounter rejected;
 
     RateLimiter(RateLimitConfig config, Buckets buckets, PolicyScope scope) {
+        this.config = config;
+        this.buckets = buckets;
         key = new LimitKey(config.by(), config.name());
         takeToken = buckets.takerFor(config);
         allowed = scope.counter("rate-limit", "allowed");
@@ -64,5 +68,13 @@ final class RateLimiter implements RequestFilter {
                 .header("Retry-After", Long.toString(retrySeconds))
                 .failure("rate_limited")
                 .build();
+    }
+
+    @Override
+    public boolean covers(RequestFilter other) {
+        return other instanceof RateLimiter limit
+                && buckets.equals(limit.buckets)
+                && config.burst() <= limit.config.burst()
+                && config.delayAfter() <= limit.config.delayAfter();
     }
 }

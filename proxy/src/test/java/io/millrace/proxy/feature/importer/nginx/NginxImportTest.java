@@ -58,7 +58,7 @@ class NginxImportTest {
                     response-headers:
                       - {remove: [Server, X-Accel-*]}
                       - replace:
-                          - {name: Location, regex: '^http://app/', to: 'http://%{host}/'}
+                          - {name: Location, regex: '^http://app/', to: 'http://%{host_lower}/'}
                           - {name: Refresh, regex: '(?i:url=)http://app/', to: url=/}
                     routes:
                       - {match: {method: TRACE}, respond: {status: 405}}

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.EachVersion;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
 import java.nio.file.Files;
@@ -32,6 +33,38 @@ final class StaticNamesIT {
             for (String path : List.of("/s/a", "/s/a/", "/s", "/s/", "/s/raw", "/a", "/sa", "/s/../www")) {
                 WireResponse response = node.exchange("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
                 assertThat(response.text()).as(path).isEqualTo(found.getOrDefault(path, "other/page"));
+            }
+        }
+    }
+
+    @Test
+    void aSuffixLeadsToNoFileThatAnotherRouteGuards(@TempDir Path root) throws Exception {
+        for (String name : List.of("open.html", "secret.html", "a@b.html", "staff/index.html", "in/login.html")) {
+            Files.createDirectories(root.resolve(name).getParent());
+            Files.writeString(root.resolve(name), name);
+        }
+        for (String form : List.of("", "path-form: decoded")) {
+            try (TestNode site = TestNode.start("""
+                    listeners:
+                      - name: web
+                        bind: 127.0.0.1:0
+                        protocol: http
+                        route-order: file
+                        %s
+                        routes:
+                          - { match: { path: /in/login }, static: &files { root: "%s", suffixes: [ "", .html, /index.html ] } }
+                          - { match: { path: [ =/secret.html, =/a@b.html, /in ] }, static: *files, access: { allow: [ 192.0.2.1 ] } }
+                          - { match: { path-prefix: /staff/ }, respond: { status: 403 } }
+                          - { static: *files }
+                    """.formatted(form, root))) {
+                for (String path : List.of("/secret", "/secret", "//secret", "/%73ecret", "/a%40b", "/staff")) {
+                    assertThat(EachVersion.HTTP_1.get(site, path).status())
+                            .as(path)
+                            .isEqualTo(404);
+                }
+                for (String path : List.of("/open", "/in/login")) {
+                    assertThat(EachVersion.HTTP_1.get(site, path).body()).isEqualTo(path.substring(1) + ".html");
+                }
             }
         }
     }

@@ -127,4 +127,14 @@ final class RateLimitIT {
                         .status())
                 .isEqualTo(429);
     }
+
+    @Test
+    void readingsInOneGroupCountOnceAndByTheStricterLimit() throws Exception {
+        reload("", "rate-limit: { group: g, rate: 1/h, burst: 9 }", "rate-limit: { group: g, rate: 1/h }");
+        assertThat(HTTP_1.get(node, ORDER).status()).isEqualTo(200);
+        assertThat(HTTP_1.get(node, ORDER).status()).isEqualTo(429);
+
+        reload("", "concurrency-limit: { group: g, max: 1 }", "concurrency-limit: { group: g, max: 1 }");
+        assertThat(HTTP_1.get(node, ORDER).status()).isEqualTo(200);
+    }
 }
