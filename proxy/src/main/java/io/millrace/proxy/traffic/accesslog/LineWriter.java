@@ -4,8 +4,8 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
-import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /**
  * The parts of lines, as JSON has them or as a pattern does.
@@ -72,9 +72,12 @@ final class LineWriter {
 
     private void lowerCase(AccessRecord record, int slot) {
         if (record.has(slot)) {
-            quoted(new AsciiString(record.text(), record.start(slot), record.end(slot) - record.start(slot), false)
-                    .toLowerCase()
-                    .toByteArray());
+            String text = new String(
+                    record.text(),
+                    record.start(slot),
+                    record.end(slot) - record.start(slot),
+                    StandardCharsets.ISO_8859_1);
+            quoted(text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.ISO_8859_1));
         } else {
             nothing();
         }

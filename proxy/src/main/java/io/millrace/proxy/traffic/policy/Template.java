@@ -8,7 +8,6 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
-import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -187,10 +186,17 @@ public final class Template {
 
     private static void writeLowerCaseHost(Request request, Escaping escaping, TextBuffer out) {
         int start = out.length();
-        writeText(LogField.HOST, request, escaping, out);
+        RequestHead head = request.hasHead() ? request.head() : null;
+        if (head != null && head.hostEnd() > head.hostStart() + 1 && head.bytes()[head.hostEnd() - 1] == '.') {
+            escaping.write(head.bytes(), head.hostStart(), head.hostEnd() - 1, out);
+        } else {
+            writeText(LogField.HOST, request, escaping, out);
+        }
         byte[] written = out.bytes();
         for (int i = start; i < out.length(); i++) {
-            written[i] = (byte) AsciiString.toLowerCase((char) written[i]);
+            if (written[i] >= 'A' && written[i] <= 'Z') {
+                written[i] |= 0x20;
+            }
         }
     }
 

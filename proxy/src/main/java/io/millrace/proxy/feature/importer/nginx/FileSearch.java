@@ -43,7 +43,7 @@ final class FileSearch {
         Map<NginxText, List<String>> suffixes = new HashMap<>();
         boolean triesRequested = false;
         for (int i = 0; i < paths.size(); i++) {
-            NginxText path = paths.get(i);
+            NginxText path = hasFallback && flow.path().equals(NginxText.PATH) ? withRest(paths.get(i)) : paths.get(i);
             if (path.constant() == null && path.end().matches(SUFFIX + "/")) {
                 continue;
             }
@@ -65,6 +65,12 @@ final class FileSearch {
                                     "a fixed file before the requested one, such as a maintenance page, is not looked for; delete it from this line");
                 }
                 continue;
+            }
+            if (isFixed && hasFallback) {
+                context.out()
+                        .needsAction(
+                                directive,
+                                "the fixed file is taken to exist, so no request reaches the named location; if it does not, delete it from this line");
             }
             triesRequested |= !isFixed;
             if (suffix.equals("/")) {
@@ -94,6 +100,21 @@ final class FileSearch {
         return !names.isEmpty()
                 && names.get(names.size() - 1).constant() != null
                 && names.get(names.size() - 1).end().matches(".*\\.\\w+");
+    }
+
+    /** Replaces a group that is all after a prefix, as in {@code ^/client/(.*\.js)$}, so that strip-prefix can apply. */
+    private static NginxText withRest(NginxText path) {
+        if (path.afterStart().size() == 1
+                && path.afterStart().get(0) instanceof NginxText.Group group
+                && group.number() == 1) {
+            String tail = Pcre.tail(group.regex());
+            if (!Pcre.head(group.regex()).isEmpty()
+                    && tail.matches("\\([^?].*\\)\\$")
+                    && Pcre.compile(tail.substring(1, tail.length() - 2)) != null) {
+                return NginxText.of(path.start()).plus(NginxText.PATH.after(Pcre.head(group.regex())));
+            }
+        }
+        return path;
     }
 
     /** Whether the path comes from an argument such as $uri/index.html, and is fixed only because $uri is known. */

@@ -111,7 +111,12 @@ final class InexactTest {
             side.guards.add(end.directive());
         } else {
             Stream.of("access", "auth", "rate-limit", "concurrency-limit", "response-rate")
-                    .map(draft.route()::get)
+                    // If the path chooses between two rates, a client gets the one for the file that it receives.
+                    .map(key -> key.equals("response-rate")
+                                    && variable.equals("request_uri")
+                                    && draft.route().has(key)
+                            ? key
+                            : draft.route().get(key))
                     .filter(Objects::nonNull)
                     .forEach(side.guards::add);
             side.served.add(draft.flow());

@@ -53,7 +53,7 @@ final class KnownDirectives {
             root alias index try_files internal default_type error_page limit_except satisfy allow deny
             auth_basic auth_basic_user_file auth_request auth_request_set limit_(?:req|conn)(?:_zone|_status|_dry_run)?
             client_header_buffer_size http2_max_concurrent_streams ssl_session_timeout ssl_handshake_timeout
-            limit_rate limit_rate_after client_max_body_size client_header_timeout keepalive_timeout underscores_in_headers
+            (?:proxy_)?limit_rate limit_rate_after client_max_body_size client_header_timeout keepalive_timeout underscores_in_headers
             ignore_invalid_headers large_client_header_buffers set_real_ip_from real_ip_header real_ip_recursive access_log
             add_header add_header_inherit expires more_set_headers more_clear_headers http2 ssl valid_referers
             (?:gzip|brotli|zstd)(?:_types|_static)? gzip_comp_level gzip_min_length
@@ -109,7 +109,7 @@ final class KnownDirectives {
             ssl_ocsp = off : client certificates are checked only against tls.client-auth.crl; set that
             grpc_intercept_errors = off : clients see the backend's errors; add error-pages by hand
             proxy_cache_purge : use millrace ctl purge
-            proxy_(?:upload|download|limit)_rate = 0 : set response-rate or bandwidth-groups by hand
+            proxy_(?:upload|download)_rate = 0 : set response-rate or bandwidth-groups by hand
             auth_delay = 0s : a failed login gets its response at once; add a rate-limit against password guessing
             disable_symlinks = off : Millrace follows the links that stay below the root; check that users cannot create any
             auth_jwt\\w* = off : set auth.jwt by hand

@@ -66,7 +66,7 @@ final class NginxConditions {
             String regex = subject.text().equals(NginxUri.REQUEST_URI)
                     ? words.get(2).replaceFirst("\\((?:\\?:)?(?:\\\\\\?\\|\\$|\\$\\|\\\\\\?)\\)$", "\\$")
                     : words.get(2);
-            pattern = TextPattern.regex(regex, words.get(1).endsWith("*"));
+            pattern = TextPattern.withLookahead(regex, words.get(1).endsWith("*"));
         }
         if (pattern == null) {
             return new Split(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(List.of(flow)));
@@ -75,6 +75,7 @@ final class NginxConditions {
         if (subject.text().variable().equals("host")
                 && words.size() == 3
                 && words.get(1).startsWith("~")
+                && pattern.exception() == null
                 && usesGroup(condition)) {
             return byName(flow, pattern, condition);
         }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Translates {@code error_page} where it names a file. */
+/** Translates {@code error_page} where it leads to a file or a fixed text. */
 @NullMarked
 final class NginxErrorPages {
 
@@ -47,7 +47,11 @@ final class NginxErrorPages {
             List<String> statuses = page.args().stream()
                     .filter(arg -> arg.matches("[3-5][0-9][0-9]"))
                     .toList();
-            String file = file(draft, page);
+            List<FlowEnding> ends = ends(draft, page);
+            if (ends.size() == 1 && tryAddText(draft, page, ends.get(0), statuses, intercepts, pages)) {
+                continue;
+            }
+            String file = isFallback(page) ? null : file(draft, ends);
             if (file != null && !new File(file).isFile()) {
                 // Without the page, clients would see the backend's error, so check must fail until it exists.
                 draft.context()
@@ -90,15 +94,60 @@ final class NginxErrorPages {
         // Where nginx has 502 for a backend that it cannot reach, Millrace has 503.
         if (pages.get("502") instanceof String file) {
             pages.putIfAbsent("503", file);
+        } else if (pages.get("502") instanceof Mapping page) {
+            pages.putIfAbsent("503", new Mapping().putAll(page).put("backend", null));
         }
         pages.forEach((status, page) -> draft.route().child("error-pages").put(status, page));
     }
 
-    private static @Nullable String file(RouteDraft draft, Directive page) {
-        if (isFallback(page) || !target(page).matches("/[^$?]*")) {
-            return null;
+    private static List<FlowEnding> ends(RouteDraft draft, Directive page) {
+        NginxScope named =
+                target(page).startsWith("@") ? draft.flow().server.locations().named(target(page)) : null;
+        if (named != null) {
+            List<FlowEnding> ends = RequestPhases.probe(draft.context(), draft.flow(), named);
+            return ends.size() == 1 ? ends : List.of();
         }
-        return RequestPhases.probe(draft.context(), draft.flow(), target(page)).stream()
+        return target(page).matches("/[^$?]*")
+                ? RequestPhases.probe(draft.context(), draft.flow(), target(page))
+                : List.of();
+    }
+
+    /** Adds the pages for a location that returns an error with a fixed body. */
+    private static boolean tryAddText(
+            RouteDraft draft,
+            Directive page,
+            FlowEnding end,
+            List<String> statuses,
+            boolean intercepts,
+            Map<String, Object> pages) {
+        NginxScope location = end.flow().scope;
+        String body = end.directive().arg(1);
+        String type = location.value("default_type", "text/plain");
+        List<List<String>> sent =
+                draft.scope().all("add_header").stream().map(Directive::args).toList();
+        if (end.kind() != Kind.RETURN
+                || end.status() < 400
+                || !end.flow().files.isEmpty()
+                || !body.matches("[^$\\x00]+")
+                || !type.matches("[ -~]+")
+                || page.args().stream().anyMatch(arg -> arg.matches("=.+|3..|49."))
+                || !location.all("add_header").stream().map(Directive::args).allMatch(sent::contains)) {
+            return false;
+        }
+        for (String status : statuses) {
+            pages.putIfAbsent(
+                    status,
+                    Mapping.of(
+                                    "text",
+                                    "HTTP/1.1 " + (isFallback(page) ? Integer.toString(end.status()) : status)
+                                            + "\nContent-Type: " + type + "\n\n" + body)
+                            .put("backend", intercepts ? true : null));
+        }
+        return true;
+    }
+
+    private static @Nullable String file(RouteDraft draft, List<FlowEnding> ends) {
+        return ends.stream()
                 .filter(end -> RouteGuards.addsNothing(end.flow(), draft.flow()))
                 .map(StaticRoutes::fixedFile)
                 .filter(name -> name != null && name.startsWith("/") && new File(name).length() <= MAX_BYTES)

@@ -159,7 +159,7 @@ final class ProxyRoutes {
         for (NginxScope location : draft.flow().server.locations().internal()) {
             Modifier modifier = ServerLocations.modifier(location);
             String prefix = modifier == Modifier.REGEX
-                    ? Pcre.head(ServerLocations.name(location))
+                    ? Pcre.head(ServerLocations.name(location).replaceFirst("^/", "^/"))
                     : ServerLocations.name(location);
             boolean servesNothing = location.find("root", "alias") == null && ProxyTarget.directive(location) == null;
             if (modifier == Modifier.EXACT

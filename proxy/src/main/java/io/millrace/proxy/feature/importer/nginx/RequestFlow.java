@@ -46,6 +46,13 @@ final class RequestFlow {
             return this;
         }
 
+        /** Puts a further condition to the flows for which this one holds. */
+        Split and(Function<RequestFlow, Split> condition) {
+            Split both = new Split(new ArrayList<>(), no, unknown);
+            yes.forEach(each -> both.add(condition.apply(each)));
+            return both;
+        }
+
         Split negated() {
             return new Split(no, yes, unknown);
         }

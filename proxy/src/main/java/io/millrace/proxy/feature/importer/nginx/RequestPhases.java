@@ -43,6 +43,15 @@ final class RequestPhases {
         return phases.ends;
     }
 
+    /** What a named location does with any path. */
+    static List<FlowEnding> probe(NginxContext context, RequestFlow flow, NginxScope named) {
+        RequestPhases phases = new RequestPhases(context);
+        RequestFlow probe = flow.detached();
+        probe.scope = named;
+        phases.runLocation(probe);
+        return phases.ends;
+    }
+
     private void start(RequestFlow flow) {
         flow.scope = flow.server.scope();
         flow.keepsPath = false;

@@ -57,7 +57,8 @@ final class ResponseEdits {
                 List.of(flow.scope, firstScope(flow), flow.page == null ? flow.scope : flow.page.location())) {
             addedHeaders(scope).forEach(header -> arguments.add(header.arg(1)));
             scope.accumulated("more_set_headers").forEach(header -> arguments.addAll(header.args()));
-            Stream.of("expires", "limit_rate").forEach(name -> arguments.add(scope.value(name, "")));
+            Stream.of("expires", "limit_rate", "proxy_limit_rate")
+                    .forEach(name -> arguments.add(scope.value(name, "")));
         }
         return arguments.stream().distinct().toList();
     }
@@ -117,7 +118,7 @@ final class ResponseEdits {
         List<Directive> added = addedHeaders(scope);
         added.forEach(header -> add(header, "add"));
         NginxScope files = firstScope(draft.flow());
-        RouteGuards.refuseMissing(draft, files.all("limit_rate"), scope.all("limit_rate"));
+
         RouteGuards.refuseMissing(draft, files.accumulated("more_set_headers"), scope.accumulated("more_set_headers"));
         RouteGuards.refuseMissing(
                 draft,
@@ -205,6 +206,11 @@ final class ResponseEdits {
         if (RouteGuards.isCopied(scope, header) || !isEditable(header, name)) {
             return;
         }
+        String missing = valueIfMissing(header);
+        if (missing != null) {
+            put(header.arg(2).equals("always"), "default", name, missing);
+            return;
+        }
         String value = value(header, name, text);
         if (name.equalsIgnoreCase("Alt-Svc") && text.start().startsWith("h3")) {
             draft.differsInGeneral(header, "left out; a listener with http3: on sends its own");
@@ -213,6 +219,22 @@ final class ResponseEdits {
         } else if (value != null && !value.isEmpty()) {
             put(header.arg(2).equals("always"), operation, name, value);
         }
+    }
+
+    /** The value of a map that supplies the header only if the backend sends none; otherwise null. */
+    private @Nullable String valueIfMissing(Directive header) {
+        return scope.all("map").stream()
+                .filter(map -> map.arg(1).equals(header.arg(1))
+                        && map.arg(0)
+                                .equalsIgnoreCase(
+                                        "$upstream_http_" + header.arg(0).replace('-', '_'))
+                        && VariableTables.defaultValue(map).isEmpty())
+                .map(VariableTables::entries)
+                .filter(entries -> entries.size() == 1 && entries.get(0).arg(0).isEmpty())
+                .map(entries -> entries.get(0).arg(1))
+                .filter(value -> value.matches("[ -~&&[^$%]]+"))
+                .findFirst()
+                .orElse(null);
     }
 
     private @Nullable String value(Directive header, String name, NginxText text) {
@@ -338,21 +360,61 @@ final class ResponseEdits {
         draft.alwaysDiffers(Objects.requireNonNull(scope.find(modules.get(0))));
     }
 
+    /** A route has one rate, so the lowest applies: that of its files, of its backend, or of reading from that. */
     private void rate() {
-        NginxText variable = draft.text(RATE_VARIABLE);
-        String text = (variable.variable().equals("limit_rate") ? draft.text(scope.value("limit_rate", "")) : variable)
-                .constant();
+        long lowest = Long.MAX_VALUE;
+        long after = Long.MAX_VALUE;
+        for (NginxScope each : List.of(scope, firstScope(draft.flow()))) {
+            boolean isSet = !draft.text(RATE_VARIABLE).variable().equals("limit_rate");
+            long bytes = bytesPerSecond(each, "limit_rate", isSet ? RATE_VARIABLE : each.value("limit_rate", ""));
+            if (bytes > 0) {
+                lowest = Math.min(lowest, bytes);
+                after = Math.min(after, draft.context().values().bytes(each.find("limit_rate_after"), 0));
+            }
+        }
+        if (!scope.all("limit_rate").equals(firstScope(draft.flow()).all("limit_rate"))) {
+            draft.differs(
+                    draft.flow().files.get(0).directive(),
+                    "the lower limit_rate applies to the files and their fallback");
+        }
+        Directive reading = draft.end().directive().name().equals("proxy_pass")
+                        && scope.value("proxy_buffering", "on").equalsIgnoreCase("on")
+                ? scope.find("proxy_limit_rate")
+                : null;
+        long read = reading == null ? 0 : bytesPerSecond(scope, reading.name(), reading.arg(0));
+        if (read > 0) {
+            // A buffer would read from the backend at full speed.
+            draft.route()
+                    .put(
+                            "buffering",
+                            (draft.route().get("buffering") instanceof Mapping own ? own : new Mapping())
+                                    .put("response", "off"));
+            lowest = Math.min(lowest, read);
+            after = 0;
+            if (draft.route().has("cache")) {
+                draft.refuse(
+                        Objects.requireNonNull(reading),
+                        "the cache reads from the backend at full speed; use bandwidth-groups");
+            }
+        }
+        if (lowest < Long.MAX_VALUE) {
+            draft.route()
+                    .child("response-rate")
+                    .put("rate", Math.min(lowest * 8 / 1000, 10_000_000_000L) + "kbit")
+                    .put("after", after == 0 ? null : NginxValues.size(after));
+        }
+    }
+
+    /** 0 if there is no limit, or if it is refused. */
+    private long bytesPerSecond(NginxScope location, String name, String argument) {
+        String text = draft.text(argument).constant();
         long bytes = text == null ? -1 : text.isEmpty() ? 0 : NginxValues.bytes(text);
         if (bytes != 0 && bytes < MIN_BYTES_PER_SECOND) {
             draft.refuse(
-                    Objects.requireNonNullElse(scope.find("limit_rate"), scope.block()),
+                    Objects.requireNonNullElse(location.find(name), location.block()),
                     "the rate is below 8kbit, or depends on more than a route can match; set response-rate by hand");
-        } else if (bytes > 0) {
-            long after = draft.context().values().bytes(scope.find("limit_rate_after"), 0);
-            draft.route()
-                    .child("response-rate")
-                    .put("rate", Math.min(bytes * 8 / 1000, 10_000_000_000L) + "kbit")
-                    .put("after", after == 0 ? null : NginxValues.size(after));
+            return 0;
         }
+        return bytes;
     }
 }

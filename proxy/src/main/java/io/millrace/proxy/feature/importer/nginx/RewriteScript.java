@@ -171,7 +171,7 @@ final class RewriteScript {
     }
 
     private List<RequestFlow> rewrite(RequestFlow flow, Directive rewrite) {
-        TextPattern pattern = TextPattern.regex(rewrite.arg(0), false);
+        TextPattern pattern = TextPattern.withLookahead(rewrite.arg(0), false);
         if (pattern == null || !rewrite.arg(2).matches("last|break|redirect|permanent|")) {
             refuse(
                     flow,

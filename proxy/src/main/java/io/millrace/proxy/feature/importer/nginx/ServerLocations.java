@@ -57,8 +57,7 @@ final class ServerLocations {
     private record Order(List<Choice> definite, List<Choice> tentative) {}
 
     private static final Pattern FORM = Pattern.compile("(=|\\^~|~\\*?|) ?(.*)", Pattern.DOTALL);
-    private static final Pattern LOOKAHEAD =
-            Pattern.compile("(\\^?" + Pcre.LITERAL + "*+)\\(\\?!((?:[^()]|\\([^()]*+\\))++)\\)(.*)");
+    private static final Pattern LEADING_WORDS = Pattern.compile("(\\^[\\w/-]+\\()([\\w|-]+)(\\)(?![?*+{]).*)");
 
     private final Translation out;
     private final WorkLimit limit;
@@ -89,11 +88,12 @@ final class ServerLocations {
 
     /** Whether a directive of the server leads to this location, so that it need not be meant for X-Accel-Redirect. */
     boolean isRequestedByNginx(NginxScope location) {
+        TextPattern regex = modifier(location) == Modifier.REGEX ? TextPattern.regex(name(location), false) : null;
         return Stream.concat(Stream.of(location), all.stream())
                 .flatMap(scope -> Stream.of("auth_request", "error_page", "rewrite", "try_files", "mirror")
                         .flatMap(name -> scope.accumulated(name).stream()))
                 .flatMap(directive -> directive.args().stream())
-                .anyMatch(arg -> arg.startsWith(name(location)));
+                .anyMatch(arg -> regex == null ? arg.startsWith(name(location)) : regex.accepts(arg));
     }
 
     @Nullable
@@ -226,15 +226,23 @@ final class ServerLocations {
 
     /** The expression, or for a negative lookahead after literal text, what says the same without one. */
     private List<Choice> forms(NginxScope location) {
-        Matcher lookahead = LOOKAHEAD.matcher(name(location));
-        if (name(location).length() > 1024 || !lookahead.matches() || Pcre.hasAlternatives(name(location))) {
+        Matcher words = LEADING_WORDS.matcher(name(location));
+        if (location.own("try_files").stream()
+                        .anyMatch(each -> NginxErrorPages.target(each).contains("$1"))
+                && words.matches()
+                && !Pcre.hasAlternatives(name(location))) {
+            // Each word, such as a language, has its own fallback page, and so needs its own route.
+            return Stream.of(words.group(2).split("\\|", -1))
+                    .flatMap(word -> form(location, words.group(1) + word + words.group(3), null).stream())
+                    .toList();
+        }
+        Lookahead lookahead = Lookahead.of(name(location));
+        if (lookahead == null) {
             return form(location, name(location), null);
         }
-        String before = lookahead.group(1);
-        String rest = lookahead.group(3);
-        String excluded = lookahead.group(2);
-        List<Choice> forms = new ArrayList<>(
-                form(location, before + rest, before + (excluded.contains("|") ? "(?:" + excluded + ")" : excluded)));
+        String before = lookahead.before();
+        String rest = lookahead.rest();
+        List<Choice> forms = new ArrayList<>(form(location, lookahead.wanted(), lookahead.unwanted()));
         if (before.startsWith("^") || forms.isEmpty()) {
             return forms;
         }

@@ -65,6 +65,10 @@ final class StaticRoutes {
         ProxyTarget backend = forwards ? ProxyRoutes.target(draft) : null;
         NginxUri sent = backend == null ? null : backend.sent(flow);
         NginxText path = forwards ? (sent == null ? NginxText.PATH : sent.path()) : pathBelowRoot(name);
+        if (forwards && path.equals(NginxText.of("/").plus(first.path()))) {
+            // A doubled slash names the same file.
+            path = first.path();
+        }
         String stripped = forwards && path.equals(NginxText.PATH) ? name.replacedPrefix() : null;
         if (stripped != null && stripped.matches("(?:/" + FILE_NAME + "){1,4}/?")) {
             files.put("strip-prefix", stripped.replaceFirst("/$", ""));
@@ -91,6 +95,7 @@ final class StaticRoutes {
         flow.files.forEach(attempt -> RouteGuards.refuseSkipped(draft, attempt.scope(), first.scope()));
         if (!suffixes.isEmpty() && !suffixes.equals(Set.of("", "/"))) {
             files.put("suffixes", List.copyOf(suffixes));
+            suffixes.stream().filter(suffix -> suffix.length() > 1).forEach(this::refuseIfHidden);
         }
         index();
         if (forwards) {
@@ -123,6 +128,24 @@ final class StaticRoutes {
         }
         draft.alwaysDiffers(root);
         return true;
+    }
+
+    /** nginx serves a name with a suffix even if its location denies it, and Millrace does not. */
+    private void refuseIfHidden(String suffix) {
+        String path = ServerLocations.name(first.scope()).replaceFirst("/?$", "/") + "page" + suffix;
+        if (ServerLocations.modifier(first.scope()) != ServerLocations.Modifier.REGEX
+                && RequestPhases.probe(draft.context(), flow, path).stream()
+                        .anyMatch(end -> !isIn(end.flow(), first.scope())
+                                && (end.flow().scope.find("internal") != null
+                                        || (end.flow().files.isEmpty() && end.status() >= 400)
+                                        || !RouteGuards.addsNothing(end.flow(), flow)))) {
+            draft.context()
+                    .out()
+                    .refused(
+                            first.directive(),
+                            "another location guards the names with " + suffix
+                                    + ", so these files are not served; let it redirect instead");
+        }
     }
 
     /** The path to append to a root: the request's own if that will do, or else the end of the file's name. */

@@ -32,9 +32,20 @@ final class TextPattern {
     private final String head;
     private final List<String> suffixes;
     private final boolean ignoresRest;
+    private final @Nullable TextPattern exception;
     private @Nullable String sampleDirectory;
 
     private TextPattern(Kind kind, List<String> values, boolean ignoreCase, @Nullable Pattern compiled) {
+        this(kind, values, ignoreCase, compiled, null);
+    }
+
+    private TextPattern(
+            Kind kind,
+            List<String> values,
+            boolean ignoreCase,
+            @Nullable Pattern compiled,
+            @Nullable TextPattern exception) {
+        this.exception = exception;
         this.kind = kind;
         this.values = values;
         this.ignoreCase = ignoreCase;
@@ -65,6 +76,25 @@ final class TextPattern {
     static @Nullable TextPattern regex(String pcre, boolean ignoreCase) {
         String regex = Pcre.convert(pcre.isEmpty() ? "^" : pcre, ignoreCase);
         return regex == null ? null : new TextPattern(Kind.REGEX, List.of(regex), false, Pcre.compile(regex));
+    }
+
+    /** Like {@link #regex}, but an anchored negative lookahead becomes the {@link #exception}. */
+    static @Nullable TextPattern withLookahead(String pcre, boolean ignoreCase) {
+        Lookahead form = pcre.startsWith("^") ? Lookahead.of(pcre) : null;
+        if (form == null) {
+            return regex(pcre, ignoreCase);
+        }
+        TextPattern wanted = regex(form.wanted(), ignoreCase);
+        TextPattern unwanted = regex(form.unwanted(), ignoreCase);
+        return wanted == null || unwanted == null
+                ? null
+                : new TextPattern(Kind.REGEX, wanted.values, false, wanted.compiled, unwanted);
+    }
+
+    /** What the text must not match. The other methods ignore it, and {@link TextTests} tests it first. */
+    @Nullable
+    TextPattern exception() {
+        return exception;
     }
 
     Kind kind() {

@@ -91,6 +91,20 @@ final class TextTests {
     }
 
     static Split split(RequestFlow flow, NginxText text, TextPattern pattern, Directive directive) {
+        TextPattern exception = pattern.exception();
+        return exception == null
+                ? splitByOne(flow, text, pattern, directive)
+                : splitByOne(flow, text, exception, directive)
+                        .negated()
+                        .and(each -> splitByOne(each, text, pattern, directive));
+    }
+
+    private static Split splitByOne(RequestFlow flow, NginxText text, TextPattern pattern, Directive directive) {
+        JoinedText joined = JoinedText.of(text);
+        Split parts = joined == null ? null : joined.split(flow, pattern, directive);
+        if (parts != null) {
+            return parts;
+        }
         if (!text.variable().matches("(?:http|arg|cookie)_.+") || !pattern.accepts("")) {
             return InexactTest.split(flow, text, pattern, directive);
         }
@@ -144,6 +158,9 @@ final class TextTests {
             return NginxText.of(match.find() ? Objects.requireNonNullElse(match.group(number), "") : "");
         }
         String tail = Pcre.tail(pattern.value());
+        if (number == 1 && tail.matches("\\([\\w-]+\\)(?![?*+{]).*") && Pcre.isAnchored(pattern.value())) {
+            return NginxText.of(tail.substring(1, tail.indexOf(')')));
+        }
         boolean isAnchored = Pcre.isAnchored(pattern.value()) && !Pcre.ignoresCase(pattern.value());
         if (tail.matches("\\((?:\\?P<\\w+>)?" + (isAnchored ? "/?" : "") + "\\.[*+]\\)\\$?")) {
             return text.after(pattern.head());

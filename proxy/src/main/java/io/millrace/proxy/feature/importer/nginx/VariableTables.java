@@ -84,8 +84,8 @@ final class VariableTables {
         for (Directive entry : entries(map)) {
             String key = entry.arg(0);
             if (key.startsWith("~")) {
-                expressions.add(
-                        new Row(TextPattern.regex(key.replaceFirst("~\\*?", ""), key.startsWith("~*")), entry.arg(1)));
+                expressions.add(new Row(
+                        TextPattern.withLookahead(key.replaceFirst("~\\*?", ""), key.startsWith("~*")), entry.arg(1)));
             } else if (hostNames && key.endsWith(".*")) {
                 expressions.add(
                         0, new Row(TextPattern.regex("^" + Pcre.quote(key.replace("*", "")), true), entry.arg(1)));

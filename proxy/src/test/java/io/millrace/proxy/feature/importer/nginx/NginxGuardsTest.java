@@ -48,7 +48,9 @@ class NginxGuardsTest {
             limit_conn | stream { server { listen 25; limit_conn each 1; proxy_pass a:25; } }
             limit_rate | location / { limit_rate $upstream_http_rate; APP }
             limit_rate | location / { APP } location /f/ { internal; root /srv; limit_rate 9k; }
-            limit_rate | location / { root /srv; limit_rate 9k; try_files $uri @a; } location @a { APP }
+            proxy_limit_rate | location / { proxy_cache c; proxy_limit_rate 9k; APP }
+            map | map $request_method:$http_key $k { POST:k 0; default 1; } location / { if ($k) { return 403; } APP }
+            if | location / { if ($http_key ~ ^(?!k$)) { return 403; } APP }
             proxy_download_rate | stream { server { listen 25; proxy_download_rate 9k; proxy_pass a:25; } }
             upstream | upstream a { server a:1 max_conns=1; } location / { APP } location /g { grpc_pass a; }
             client_max_body_size | location / { client_max_body_size ${SIZE}; APP }
@@ -107,6 +109,11 @@ class NginxGuardsTest {
             {group: site, by: route, max: 9}       | server_name a; location / { limit_conn each 1; limit_conn site 9; APP }
             rate: 1/m | limit_req zone=fast; location /a { APP } location /login { limit_req zone=slow; APP }
             rate: 1/m | server { listen 80; listen [::]:80; location / { limit_req zone=slow; APP } } server { server_name b; }
+            rate: 73kbit | location / { root /srv; limit_rate 9k; try_files $uri @a; } location @a { limit_rate 1m; APP }
+            rate: 73kbit | location / { proxy_limit_rate 9k; APP }
+            rate: 73kbit | location / { set $r 9k; if ($request_uri ~ mp4$) { set $r 1m; } limit_rate $r; APP }
+            buffering: {response: off} | location / { proxy_limit_rate 9k; APP }
+            prefix: /f/ | location / { APP } location ~ /f/(.+) { internal; alias /srv/$1; }
             burst: 10 | location / { limit_req zone=fast burst=9; APP }
             burst: 21 | location / { limit_req zone=fast burst=20 delay=11; APP }
             idle-connections: {max: 0} | upstream a { server a:1; keepalive 8; keepalive_requests 1; } location / { APP }
@@ -224,5 +231,14 @@ class NginxGuardsTest {
                                 .replace(
                                         "HTTPS",
                                         "listen 443 ssl; ssl_certificate site.pem; ssl_certificate_key site.key;"));
+    }
+
+    @Test
+    void aSuffixThatAnotherLocationHidesIsRefused() throws Exception {
+        assertThat(imported("root /srv; location / { try_files $uri.html =404; } location ~ \\.html$ { internal; }")
+                        .report()
+                        .findings())
+                .anyMatch(finding -> finding.outcome() == Outcome.REFUSED
+                        && finding.directive().name().equals("try_files"));
     }
 }

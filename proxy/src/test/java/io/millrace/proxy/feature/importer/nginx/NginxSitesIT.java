@@ -362,6 +362,64 @@ class NginxSitesIT {
         }
     }
 
+    @Test
+    void joinedValuesAndLookaheadsChooseTheSameRoute(@TempDir Path directory) throws Exception {
+        List<SampleRequest> requests = new ArrayList<>();
+        for (String path : List.of("/", "/r/keep", "/r/x", "/l/a", "/l/x", "/i/up", "/i/x")) {
+            for (String method : List.of("GET", "PUT", "DELETE", "BREW")) {
+                SampleRequest request = get(path).withMethod(method);
+                requests.addAll(
+                        List.of(request, request.withHeader("Accept: a:b/json"), request.withHeader("Accept: X")));
+            }
+        }
+        compare(directory, """
+                map $request_method:$http_accept $to { default a; put:x c; DELETE: c; "~^(?:GET|PUT):.*json" c; "~^(?!(GET|PUT)).*:" b; }
+                server { listen 8080;
+                location / { proxy_pass http://$to; }
+                location /r/ { rewrite ^/r/(?!(keep|stay))(.*) /new/$2 break; proxy_pass http://a; }
+                location ~ ^/l/(?!(a|b))(.*) { return 302 http://other.test/$2; }
+                location /i/ { if ($uri ~ ^/i/(?!up)) { return 403; } proxy_pass http://a; }
+                }
+                """, requests);
+    }
+
+    @Test
+    void groupsNameTheSameFiles(@TempDir Path directory) throws Exception {
+        files(directory, "en/index.html", "de/index.html", "own/a.html", "dist/a.html", "dist/b.html", "up/a.html");
+        compareServer(
+                directory,
+                """
+                root @DIR@;
+                location ~ ^/(en|de)/ { try_files $uri /$1/index.html; }
+                location ~ ^/ui/((a|b|c)\\.html)$ { try_files /own/$1 /dist/$1 @app; }
+                location /up { if (!-f $request_filename) { rewrite (.*) /$1 last; } }
+                location / { proxy_pass http://b; }
+                location @app { proxy_pass http://a; }
+                """,
+                Stream.of("/en/x", "/de/x", "/fr/x", "/ui/a.html", "/ui/b.html", "/ui/c.html", "/up/a.html", "/up/x")
+                        .map(SampleRequest::get)
+                        .toList());
+    }
+
+    @Test
+    void namedLocationsGiveTheSameErrorPages(@TempDir Path directory) throws Exception {
+        files(directory, "down.html", "410.html");
+        List<SampleRequest> requests =
+                new ArrayList<>(List.of(get("/").withHeader("Want-Header: X-Frame-Options: SAMEORIGIN")));
+        Stream.of(200, 404, 410, 500, 503)
+                .forEach(status -> requests.add(get("/").withHeader("Want-Status: " + status)));
+        compare(directory, """
+                map $upstream_http_x_frame_options $frames { '' DENY; }
+                server { listen 8080; root @DIR@; proxy_intercept_errors on; add_header X-Frame-Options $frames;
+                error_page 404 @text; error_page 500 = @text; error_page 503 @file; error_page 410 /410.html;
+                location / { proxy_pass http://a; }
+                location ~ ^/(410|422)\\.html$ { internal; }
+                location @text { default_type application/json; return 502 '{"ok":false}'; }
+                location @file { rewrite ^ /down.html break; }
+                }
+                """, requests);
+    }
+
     private static Socket connect(String address) throws IOException {
         return new Socket(InetAddress.getByName(address), PeerComparison.PORT);
     }

@@ -77,9 +77,9 @@ final class HeaderPatternsIT {
         try (TestNode site = TestNode.start("""
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, respond: { status: 200, body: "%{host} %{host_lower}" } } ]
                 """)) {
-            assertThat(site.exchange("GET / HTTP/1.1\r\nHost: NEWS.test:80\r\n\r\n")
+            assertThat(site.exchange("GET / HTTP/1.1\r\nHost: NEWS.test.:80\r\n\r\n")
                             .text())
-                    .isEqualTo("NEWS.test news.test");
+                    .isEqualTo("NEWS.test. news.test");
         }
     }
 }
