@@ -48,8 +48,11 @@ public final class TlsAlgorithms {
                 && items.stream().noneMatch(item -> item.matches("[!-](?!ALL$)" + selects));
     }
 
+    /** Without !ECDSA, because the certificate decides the type of the signature. */
     private static List<String> items(String list) {
-        return List.of(list.split("[:, ]+|(?=@)", -1));
+        return Stream.of(list.split("[:, ]+|(?=@)", -1))
+                .filter(item -> !item.matches("!a?ECDSA"))
+                .toList();
     }
 
     private static boolean excludesOffered(List<String> items) {

@@ -129,6 +129,14 @@ final class HttpListeners {
     }
 
     private void realAddress(ListenSocket socket, Mapping listener) {
+        // Without set_real_ip_from, real_ip_header has no effect.
+        socket.servers().stream()
+                .filter(each -> each.find("set_real_ip_from") != null)
+                .flatMap(NginxScope::reachable)
+                .filter(each -> each.name().equals("location"))
+                .flatMap(location -> location.children("real_ip_header").stream())
+                .forEach(header -> out.refusedGuard(
+                        header, "a listener has one source of client addresses; move this line to the server"));
         NginxScope server = socket.servers().stream()
                 .filter(each -> each.find("set_real_ip_from") != null)
                 .findFirst()

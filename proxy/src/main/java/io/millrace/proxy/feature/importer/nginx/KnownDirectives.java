@@ -121,7 +121,7 @@ final class KnownDirectives {
     private static final Map<Pattern, Pattern> PLACES = Map.of(
             names("if set rewrite return break try_files"),
             names("server location if"),
-            names("limit_req"),
+            names("limit_req real_ip_header"),
             names("http server location"),
             names("location"),
             names("server location"),
@@ -131,7 +131,7 @@ final class KnownDirectives {
             names("location if limit_except stream-server"),
             names("allow deny auth_basic auth_request limit_conn"),
             names("http server location limit_except stream stream-server"),
-            names("set_real_ip_from real_ip_header"),
+            names("set_real_ip_from"),
             names("http server stream stream-server"),
             names("server"),
             names("http stream upstream"));

@@ -80,6 +80,7 @@ class NginxGuardsTest {
             listen | listen [::]:80 proxy_protocol;
             listen | listen 80; listen 127.0.0.1:80 ssl;
             listen | listen 80 setfib=1;
+            real_ip_header | set_real_ip_from 10.0.0.1; location / { real_ip_header X-Client; APP }
             server_name | server { } server { server_name $hostname; deny all; }
             include | location / { include /nowhere/*.conf; APP }
             ssl_protocols | server { HTTPS } server { HTTPS server_name b; ssl_protocols TLSv1.3; }
@@ -114,6 +115,8 @@ class NginxGuardsTest {
             rate: 73kbit | location / { set $r 9k; if ($request_uri ~ mp4$) { set $r 1m; } limit_rate $r; APP }
             buffering: {response: off} | location / { proxy_limit_rate 9k; APP }
             prefix: /f/ | location / { APP } location ~ /f/(.+) { internal; alias /srv/$1; }
+            pool: a | location / { real_ip_header X-Real-IP; APP }
+            protocol: https | HTTPS ssl_ciphers EECDH+aRSA+AESGCM:!ECDSA;
             burst: 10 | location / { limit_req zone=fast burst=9; APP }
             burst: 21 | location / { limit_req zone=fast burst=20 delay=11; APP }
             idle-connections: {max: 0} | upstream a { server a:1; keepalive 8; keepalive_requests 1; } location / { APP }
