@@ -131,6 +131,11 @@ final class FormatText {
             default -> {
                 if (sample.fetch().equals("ssl_c_s_dn") && argument.equalsIgnoreCase("cn")) {
                     yield "%{client_name}";
+                } else if (sample.fetch().equals("date") && argument.isEmpty() && rule.denies()) {
+                    model.out()
+                            .needsAction(
+                                    rule.line(), "the time is in ISO 8601 form, not in seconds; check its readers");
+                    yield "%{time}";
                 } else if (sample.fetch().equals("res.timer.hdr") && rule.isOnResponse()) {
                     yield "%{response_ms}";
                 } else if (sample.fetch().equals("srv_name") && rule.isOnResponse()) {

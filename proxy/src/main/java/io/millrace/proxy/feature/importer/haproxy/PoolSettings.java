@@ -313,7 +313,9 @@ final class PoolSettings {
     }
 
     private Object endpoint(ServerLine server, String address, boolean single) {
-        int weight = server.has("weight") && !single ? Math.min(256, Words.number(server.option("weight"))) : 1;
+        int weight = server.has("weight") && !single
+                ? Math.min(256, Words.number(server.option("weight").replaceFirst("%$", "")))
+                : 1;
         boolean ownPort = pool.get("health-check") instanceof Mapping check
                 && !check.has("port")
                 && !check.has("command")

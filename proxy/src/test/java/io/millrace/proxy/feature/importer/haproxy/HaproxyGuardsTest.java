@@ -33,6 +33,8 @@ final class HaproxyGuardsTest {
             option external-check|external-check command /bin/true|server b 10.0.0.2:80 check ; type: command
             @SPARE ; name: backup tier: 1 endpoints: ['10.0.0.3:80' '10.0.0.4:80']
             http-request deny if { hdr_len(x-k) 3 } ; ^.{3}$
+            server b 10.0.0.2:80 weight 20% ; weight: 20
+            http-request return content-type text/plain lf-string at%[date] ; at%{time}
             retry-on none ; retries: {count: 0}
             retry-on conn-failure|retries 1 ; retries: {count: 0}
             retries 1 ; retries: {count: 1}
