@@ -53,7 +53,8 @@ final class ForwardingUpgradeIT {
         KernelFlows.awaitCopies(site, CLIENTS, List.of(2));
         VrrpGroup.startKeepalived(site, 1);
         site.awaitLog(1, "keepalived", "Entering BACKUP STATE");
-        assertThat(site.log(1, "node")).doesNotContain("WARN");
+        // A build in the background starts its processes with SIGINT ignored.
+        assertThat(site.log(1, "node")).doesNotContainPattern("WARN(?! +Signals )");
         site.stop(2, "TERM");
         site.awaitLog(1, "keepalived", "Entering MASTER STATE");
         site.startNode(2);
