@@ -127,6 +127,7 @@ final class FlowsTrial {
 
     private void steadyState(String title, long millis) throws InterruptedException {
         List<CpuMeter> meters = meters();
+        // The interval over which CPU time is measured.
         Thread.sleep(millis);
         reportCpu(title + ", % of a core", meters, (double) millis * 1e6 / 100);
     }

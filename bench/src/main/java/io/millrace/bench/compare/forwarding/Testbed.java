@@ -199,6 +199,7 @@ final class Testbed implements AutoCloseable {
             } catch (IOException e) {
                 failure = e + "\n";
             }
+            // The polling interval. The program is another process, and sends no event.
             Thread.sleep(100);
         }
         throw new CannotCompare("host " + host + " did not reach " + what + ":\n" + failure + log(host));
