@@ -6,20 +6,17 @@ import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.LoadReporter;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.l4.Relay;
-import io.millrace.proxy.traffic.policy.Buffering;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +36,7 @@ public final class BackendCall {
      *   IDLE ──begin──> SEARCHING ──found──> SENT ──final head──> ANSWERING ──stop──> IDLE
      *                       ^──────retry──────┘
      *
-     * A body that is buffered is read first, in BUFFERING.
+     * A body that is buffered is read first, in BUFFERING: see BufferingPhase.
      */
     private enum State {
         IDLE,
@@ -48,9 +45,6 @@ public final class BackendCall {
         SENT,
         ANSWERING
     }
-
-    /** After a faster upload the pool counts as current, which saves small requests a lock. */
-    private static final long SLOW_UPLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     final Worker worker;
     final Passage passage = new Passage();
@@ -78,8 +72,7 @@ public final class BackendCall {
     /** Whether the request has been edited, and counts in its pool's load. */
     private boolean searched;
 
-    /** Whether the body skips the route's buffering, provided that its first connection is HTTP/2. */
-    private boolean assumesGrpc;
+    private @Nullable BufferingPhase bufferingPhase;
 
     BackendCall(Exchange exchange) {
         this.worker = exchange.http.worker();
@@ -116,51 +109,17 @@ public final class BackendCall {
 
     /** The session and the hash key are read from {@code unedited}, which is the request's head unless it is a fetch. */
     void begin(Pool chosen, RequestHead unedited, long nowNanos) {
-        Buffering policy = request.plan().forwarding().buffering();
-        boolean buffers = policy != null && policy.requestBytes() > 0 && !downstream.requestComplete();
-        assumesGrpc = buffers && mayStreamGrpc(chosen);
-        if (buffers && !assumesGrpc) {
-            pool = chosen;
-            recorder.pool(chosen);
-            beginBuffering();
-        } else {
+        if (bufferingPhase == null && BufferingPhase.appliesTo(exchange)) {
+            bufferingPhase = new BufferingPhase(this, exchange);
+        }
+        if (bufferingPhase == null || !bufferingPhase.tryBegin(chosen)) {
             beginSearch(chosen, unedited, nowNanos);
         }
     }
 
-    private Buffering bufferingPolicy() {
-        return Objects.requireNonNull(request.plan().forwarding().buffering());
-    }
-
-    private void beginBuffering() {
+    void onBuffering(Pool chosen) {
+        pool = chosen;
         state = State.BUFFERING;
-        sender.openBuffer(bufferingPolicy());
-        exchange.tap.waitFor("request_body", pool());
-        exchange.armIdle();
-        if (head().expectContinue()) {
-            head().dropExpect();
-            exchange.responder.sendContinue();
-        }
-    }
-
-    /** gRPC-Web also runs over HTTP/1.1, where each call would cost a connection in {@link #bufferInstead}. */
-    private boolean mayStreamGrpc(Pool chosen) {
-        return switch (chosen.upstreamProtocol()) {
-            case H1 -> false;
-            case H2 -> speaksGrpc();
-            case AUTO -> chosen.tlsOrNull() != null && speaksGrpc() && !FieldLines.isGrpcWeb(head());
-        };
-    }
-
-    /** Any client can claim gRPC. The connection is closed, because even an unused one can hold a backend's worker. */
-    private void bufferInstead(UpstreamStream http1) {
-        http1.cancel();
-        exchange.tap.finishStep("not_http2");
-        passage.end();
-        load.end();
-        sampling.end();
-        search.releaseSlot();
-        beginBuffering();
     }
 
     /** Whether the body is being read, and no endpoint has been picked. */
@@ -168,23 +127,26 @@ public final class BackendCall {
         return state == State.BUFFERING;
     }
 
-    /** The body is complete, or does not fit. A reload may have replaced the pool meanwhile. */
-    void endBuffering() {
-        long nowNanos = worker.nowNanos();
-        exchange.tap.finishStep(null);
-        exchange.arm(PoolTimeouts.NEVER.toNanos());
-        recorder.course().buffered(nowNanos);
-        if (searched) {
-            state = State.SEARCHING;
-            search.againIn(pool().active());
-        } else if (nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS) {
-            beginSearch(pool(), head(), nowNanos);
-        } else {
-            beginSearch(bufferingPolicy().currentPool(request, pool()), head(), nowNanos);
-        }
+    boolean searched() {
+        return searched;
     }
 
-    private void beginSearch(Pool chosen, RequestHead unedited, long nowNanos) {
+    /** Closes a connection that the search has just found. A tap shows {@code why}. */
+    void cancelUnused(UpstreamStream found, String why) {
+        found.cancel();
+        exchange.tap.finishStep(why);
+        passage.end();
+        load.end();
+        sampling.end();
+        search.releaseSlot();
+    }
+
+    void searchAgain() {
+        state = State.SEARCHING;
+        search.againIn(pool().active());
+    }
+
+    void beginSearch(Pool chosen, RequestHead unedited, long nowNanos) {
         RequestHead head = request.head();
         pool = chosen;
         state = State.SEARCHING;
@@ -317,12 +279,8 @@ public final class BackendCall {
     /** The search has found a way: the request's head goes out over it, not flushed yet. */
     void onFound(UpstreamStream taken) {
         search.endRetry();
-        if (assumesGrpc) {
-            assumesGrpc = false;
-            if (!taken.multiplexed()) {
-                bufferInstead(taken);
-                return;
-            }
+        if (bufferingPhase != null && bufferingPhase.tryBeginInsteadOf(taken)) {
+            return;
         }
         upstream = taken;
         state = State.SENT;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestBuffer implements Spool.Listener {
     private final BackendCall call;
     private final Exchange exchange;
+    private final BufferingPhase phase;
     private final Buffering policy;
     private final Spool spool;
     private byte @Nullable [] trailers;
@@ -30,9 +31,10 @@ final class RequestBuffer implements Spool.Listener {
 
     private boolean endStaged;
 
-    RequestBuffer(BackendCall call, Exchange exchange, Buffering policy) {
+    RequestBuffer(BackendCall call, Exchange exchange, BufferingPhase phase, Buffering policy) {
         this.call = call;
         this.exchange = exchange;
+        this.phase = phase;
         this.policy = policy;
         this.spool = new Spool(call.worker, policy.disk(), policy.requestBytes(), this);
     }
@@ -68,7 +70,7 @@ final class RequestBuffer implements Spool.Listener {
             call.sender.closeBuffer();
         }
         exchange.request.record(policy.requests());
-        call.endBuffering();
+        phase.end();
     }
 
     private void advance() {
@@ -76,7 +78,7 @@ final class RequestBuffer implements Spool.Listener {
             send();
         } else if (spool.overflow() != null) {
             exchange.request.record(policy.overflows(), spool.overflow());
-            call.endBuffering();
+            phase.end();
         }
     }
 

@@ -40,8 +40,8 @@ public final class RequestSender {
         this.recorder = exchange.recorder;
     }
 
-    void openBuffer(Buffering policy) {
-        buffer = new RequestBuffer(call, exchange, policy);
+    void openBuffer(BufferingPhase phase, Buffering policy) {
+        buffer = new RequestBuffer(call, exchange, phase, policy);
     }
 
     @Nullable
