@@ -135,7 +135,8 @@ final class Foreground {
             throws NodeStartException, IOException, InterruptedException {
         Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit();
         try (Admin admin = Admin.open(read.config(), inheritance)) {
-            Node node = Node.start(read.config(), waiting -> admin.begin(waiting, file, read), inheritance, file);
+            Node node = Node.start(
+                    read.config(), waiting -> admin.begin(waiting, file, read), inheritance, file, List.of());
             started.accept(orders);
             Reloads reloads = admin.begin(node, file, read);
             if (upgrades != null) {

@@ -80,6 +80,9 @@ public interface NodeContext {
     /** What the node has received from its predecessor in an upgrade. */
     Inheritance inheritance();
 
+    /** The factories of this type that an embedding program gave to the builder, in order. Known in {@link Feature#start}. */
+    <T> List<T> supplied(Class<T> type);
+
     /** The parts of this type, in the order of the list of features. */
     <T> List<T> parts(Class<T> type);
 

@@ -168,11 +168,11 @@ public final class Node {
 
     /** The same for the successor in an upgrade, which takes no clients before {@link Inheritance#serve}. */
     public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance) throws NodeStartException {
-        return start(config, waits, inheritance, null);
+        return start(config, waits, inheritance, null, List.of());
     }
 
-    /** The same with the configuration's file, or null for none. See {@code NodeContext.file}. */
-    public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance, Path file)
+    /** The same with the values of {@link NodeContext#file} and {@link NodeContext#supplied}. */
+    public static Node start(Config config, Consumer<Node> waits, Inheritance inheritance, Path file, List<?> supplied)
             throws NodeStartException {
         Transport.Choice transport = choose(config.node().transport());
         if (inheritance.waiting() && transport.transport() != Transport.EPOLL) {
@@ -180,7 +180,7 @@ public final class Node {
                     + " (expected: node.transport auto or epoll); restart the node instead");
         }
         Node node = new Node(config, transport, inheritance);
-        node.features = new NodeFeatures(node, file, node.logs, Descriptors.probes(node.freeDescriptors));
+        node.features = new NodeFeatures(node, file, supplied, node.logs, Descriptors.probes(node.freeDescriptors));
         node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
             NodeTls.Material material = change.prepare(node.tls);

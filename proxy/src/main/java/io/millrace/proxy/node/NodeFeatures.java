@@ -33,14 +33,16 @@ final class NodeFeatures implements NodeContext {
 
     private final Node node;
     private final @Nullable Path file;
+    private final List<?> supplied;
     private final NodeLogs logs;
     private final int maxProbes;
     private final OutgoingHttp http = new OutgoingHttp();
     private final List<FeaturePart> parts = new CopyOnWriteArrayList<>();
 
-    NodeFeatures(Node node, @Nullable Path file, NodeLogs logs, int maxProbes) {
+    NodeFeatures(Node node, @Nullable Path file, List<?> supplied, NodeLogs logs, int maxProbes) {
         this.node = node;
         this.file = file == null ? null : file.toAbsolutePath().normalize();
+        this.supplied = List.copyOf(supplied);
         this.logs = logs;
         this.maxProbes = maxProbes;
         Extensions.of(Feature.class).forEach(feature -> parts.add(feature.start(this)));
@@ -158,6 +160,11 @@ final class NodeFeatures implements NodeContext {
     @Override
     public Inheritance inheritance() {
         return node.inheritance();
+    }
+
+    @Override
+    public <T> List<T> supplied(Class<T> type) {
+        return supplied.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     @Override

@@ -192,8 +192,8 @@ class ForwardingHostIT {
             lab.awaitNewClients(List.of(NAT4), 'a');
             var clients = lab.connect(List.of(NAT4), 1, 'a');
             lab.stop(0);
-            Node other =
-                    host.call(() -> Node.start(namesake, node -> {}, Inheritance.none(), directory.resolve("b.yaml")));
+            Node other = host.call(
+                    () -> Node.start(namesake, node -> {}, Inheritance.none(), directory.resolve("b.yaml"), List.of()));
             try {
                 ForwardingLab.expect(clients, 'a');
 
