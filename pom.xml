@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>plugin-api</module>
     <module>healthcheck</module>
     <module>sessionsync</module>
     <module>gtm</module>
@@ -180,6 +181,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-plugin-api</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>

@@ -27,7 +27,7 @@ build_classpath() {
   mvn -B -q -Dstyle.color=never -f "$home/pom.xml" -pl bench -am -DskipTests -Dpackages.skip package dependency:build-classpath \
     -Dmdep.outputFile=target/classpath </dev/null >&2
   classpath=$home/bench/target/classes:$home/healthcheck/target/classes:$home/sessionsync/target/classes
-  classpath+=:$home/gtm/target/classes:$home/proxy/target/classes:$(<"$home/bench/target/classpath")
+  classpath+=:$home/gtm/target/classes:$home/plugin-api/target/classes:$home/proxy/target/classes:$(<"$home/bench/target/classpath")
 }
 
 # Ends the script with the message $*.
