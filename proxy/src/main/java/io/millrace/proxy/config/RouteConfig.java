@@ -6,7 +6,9 @@ import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A match, with what happens to the requests that meet it.
@@ -54,6 +56,18 @@ public record RouteConfig(MatchConfig match, String name, String pool, Policies 
         });
         policies.all().stream().filter(RouteConfig::isCheck).forEach(policy -> checks.add(policy.check(match)));
         return Set.copyOf(checks);
+    }
+
+    /**
+     * The checks that also hold when another route serves a file of this one as an index or fallback. The listener's are
+     * left out: the other route has them too, or is exempt on purpose.
+     */
+    public Set<Object> pageChecks() {
+        return policies.all().stream()
+                .filter(RouteConfig::isCheck)
+                .map(policy -> policy.pageCheck(match))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static boolean isCheck(PolicyConfig policy) {

@@ -52,11 +52,13 @@ public final class RouteTables {
             boolean guarded = route.isProtected(listener.policies());
             Predicate<RouteRequest> aliases = aliasCondition(match, guarded, listener.routeOrder());
             Set<Object> checks = route.checks(listener.policies());
+            Set<Object> pageChecks = route.pageChecks();
             int rank = fileOrder ? position : anyScheme && match.scheme() == null ? 1 : 0;
             for (String host : orAny(match.hosts())) {
                 for (Pattern regex : orAny(fileOrder ? List.of() : match.pathRegexes())) {
                     for (String path : orAny(fileOrder ? List.of() : match.paths())) {
-                        entries.add(new Route<>(host, path, regex, condition, aliases, rank, guarded, checks, target));
+                        entries.add(new Route<>(
+                                host, path, regex, condition, aliases, rank, guarded, checks, pageChecks, target));
                     }
                 }
             }

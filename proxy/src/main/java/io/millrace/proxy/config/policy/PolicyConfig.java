@@ -1,7 +1,9 @@
 package io.millrace.proxy.config.policy;
 
 import java.net.InetAddress;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The settings of one policy on a listener or route. */
 @NullMarked
@@ -40,6 +42,16 @@ public interface PolicyConfig {
     /** For a policy that protects: a value that is equal on two routes if a request that passes one passes both. */
     default Object check(MatchConfig route) {
         return this;
+    }
+
+    /** The same for a file that is served as an index or fallback; null if the policy does not guard such a file. */
+    default @Nullable Object pageCheck(MatchConfig route) {
+        return check(route);
+    }
+
+    /** The request paths that it changes into {@code path}, as far as they are known. */
+    default List<String> pathsBefore(String path, MatchConfig route) {
+        return List.of(path);
     }
 
     /** Whether it only exempts a route from the listener's policy. It is then not compiled. */

@@ -32,6 +32,7 @@ import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.policy.SubrequestResponse;
 import io.millrace.proxy.traffic.route.OtherReadings;
+import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.HeaderName;
@@ -403,8 +404,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     @Override
-    public boolean isGuardedWith(String suffix) {
-        return settings.routes().isGuardedWith(suffix, routeRequest());
+    public boolean isGuarded(OwnPath file) {
+        return settings.routes().isGuarded(file, routeRequest());
     }
 
     @Override

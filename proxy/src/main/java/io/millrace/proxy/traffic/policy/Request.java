@@ -9,6 +9,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
+import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -46,8 +47,8 @@ public final class Request {
         /** The request as routes see it. It is valid until the worker routes another one. */
         RouteRequest routeRequest();
 
-        /** Whether the path with this suffix belongs to a route with a check that the request has not passed. */
-        boolean isGuardedWith(String suffix);
+        /** Whether the file's path belongs to a route with a check that the request has not passed. */
+        boolean isGuarded(OwnPath file);
 
         /** Whether the headers of a trusted proxy say that the original client used TLS. */
         boolean forwardedSecure();

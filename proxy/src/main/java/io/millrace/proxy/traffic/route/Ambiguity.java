@@ -82,6 +82,7 @@ final class Ambiguity<T> {
                 route.rank(),
                 route.guarded(),
                 route.checks(),
+                route.pageChecks(),
                 route.target());
     }
 
@@ -136,8 +137,8 @@ final class Ambiguity<T> {
         return new OtherReadings<>(false, List.copyOf(targets));
     }
 
-    /** Whether a reading of the path, with a suffix, belongs to a route with a check that the chosen one lacks. */
-    boolean isGuardedWith(String suffix, RouteRequest routed, @Nullable Route<T> chosen) {
+    /** Whether the file's path, under a reading of the request's, belongs to a route with a check that the chosen one lacks. */
+    boolean isGuarded(OwnPath file, RouteRequest routed, @Nullable Route<T> chosen) {
         RequestHead request = routed.head();
         HostRoutes<T> routes = routesOfHost(withAliases, request);
         if (routes == null || !routes.anyGuarded()) {
@@ -148,10 +149,9 @@ final class Ambiguity<T> {
         for (String reading : PathReadings.isPlain(request.bytes(), start, request.pathEnd())
                 ? List.of(path)
                 : PathReadings.of(path)) {
-            String extended = reading.substring(0, reading.length() - (reading.endsWith("/") ? 1 : 0)) + suffix;
-            for (Route<T> other : conflicts(routes, List.of(extended), routed, chosen)) {
+            for (Route<T> other : conflicts(routes, List.of(file.resolve(reading)), routed, chosen)) {
                 if (other != null
-                        && (chosen == null || !chosen.checks().containsAll(other.checks()))
+                        && (chosen == null || file.needsMore(other, chosen))
                         && !alsoMatches(other, reading, routed)) {
                     return true;
                 }

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * @param rank a lower one wins over any host and path: the position in file order, else 0 unless others come first
  * @param guarded whether the route is protected, so that no other spelling of a path may lead around it
  * @param checks what can deny a request on this route. Equal ones deny the same requests
+ * @param pageChecks those that also hold for a file of this route that another one serves as an index or fallback
  * @param target what a match answers, not {@code null}
  */
 public record Route<T>(
@@ -31,10 +32,11 @@ public record Route<T>(
         int rank,
         boolean guarded,
         Set<?> checks,
+        Set<?> pageChecks,
         T target) {
 
     public Route(String host, String path, T target) {
-        this(host, path, null, null, null, 0, false, Set.of(), target);
+        this(host, path, null, null, null, 0, false, Set.of(), Set.of(), target);
     }
 
     public Route {

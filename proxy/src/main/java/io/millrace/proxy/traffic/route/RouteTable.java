@@ -72,9 +72,9 @@ public final class RouteTable<T> {
         return ambiguity != null && ambiguity.mayApplyTo(request.head()) ? ambiguity.of(request, route(request)) : null;
     }
 
-    /** Whether the path with this suffix belongs to a route with a check that the request's own route lacks. */
-    public boolean isGuardedWith(String suffix, RouteRequest request) {
-        return ambiguity != null && ambiguity.isGuardedWith(suffix, request, route(request));
+    /** Whether the file's path belongs to a route with a check that the request's own route lacks. */
+    public boolean isGuarded(OwnPath file, RouteRequest request) {
+        return ambiguity != null && ambiguity.isGuarded(file, request, route(request));
     }
 
     /** Whether routes see decoded paths, and this one has NUL or climbs above the root. */

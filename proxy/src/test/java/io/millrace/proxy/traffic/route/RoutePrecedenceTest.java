@@ -36,6 +36,7 @@ final class RoutePrecedenceTest {
                 0,
                 false,
                 Set.of(),
+                Set.of(),
                 target);
     }
 

@@ -57,6 +57,12 @@ sealed interface AuthConfig extends PolicyConfig {
         }
 
         @Override
+        public Object pageCheck(MatchConfig route) {
+            // The same service has admitted the request to the page's usual address.
+            return List.of(pool, path, host == null ? "" : host);
+        }
+
+        @Override
         public String describe() {
             return "auth: forward to pool " + pool + ", path " + path.replaceFirst("\\?.*", "")
                     + (copyHeaders.isEmpty() ? "" : ", copy " + String.join(", ", copyHeaders));

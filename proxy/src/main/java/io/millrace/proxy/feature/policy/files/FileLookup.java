@@ -4,6 +4,7 @@ import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
 import io.millrace.proxy.feature.policy.files.LookupResult.Outcome;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.ContentCoding;
+import io.millrace.proxy.traffic.route.OwnPath;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -34,13 +35,15 @@ final class FileLookup {
     private final StaticConfig config;
     private final List<FilePath> index;
     private final @Nullable FilePath fallback;
+    private final List<OwnPath> fallbackPaths;
     private final @Nullable FilePath prefix;
     private final FileThreads threads;
 
-    FileLookup(StaticConfig config, FileThreads threads) {
+    FileLookup(StaticConfig config, List<OwnPath> fallbackPaths, FileThreads threads) {
         this.config = config;
         this.index = config.index().stream().map(name -> checked("/" + name)).toList();
         this.fallback = config.fallback() == null ? null : checked(config.fallback());
+        this.fallbackPaths = fallbackPaths;
         this.prefix = config.stripPrefix() == null ? null : checked(config.stripPrefix());
         this.threads = threads;
     }
@@ -83,7 +86,9 @@ final class FileLookup {
         FilePath below = path == null || prefix == null ? path : path.below(prefix);
         Found found = below == null ? null : first(roots, below);
         if (found != null && !found.entry().attributes().isDirectory()) {
-            return open(found.entry(), found.suffix(), largeBytes, worker);
+            List<OwnPath> ownPaths =
+                    found.suffix().isEmpty() ? List.of() : List.of(new OwnPath(OwnPath.Kind.SUFFIX, found.suffix()));
+            return open(found.entry(), ownPaths, largeBytes, worker);
         }
         Entry file = null;
         if (found != null) {
@@ -93,13 +98,16 @@ final class FileLookup {
                 return new LookupResult(Outcome.DIRECTORY);
             }
         }
-        if (file == null && fallback != null) {
+        if (file != null) {
+            return open(file, List.of(new OwnPath(OwnPath.Kind.INDEX, "/" + file.name())), largeBytes, worker);
+        }
+        if (fallback != null) {
             file = firstFile(
                     config.fallbackRoot() == null ? roots : resolve(List.of(config.fallbackRoot())),
                     Path.of(""),
                     List.of(fallback));
         }
-        return file == null ? new LookupResult(Outcome.MISSING) : open(file, "", largeBytes, worker);
+        return file == null ? new LookupResult(Outcome.MISSING) : open(file, fallbackPaths, largeBytes, worker);
     }
 
     private List<DocumentRoot> resolve(List<Path> directories) throws IOException {
@@ -146,8 +154,9 @@ final class FileLookup {
         return null;
     }
 
-    private LookupResult open(Entry original, String suffix, long largeBytes, Worker worker) throws IOException {
-        LookupResult result = new LookupResult(Outcome.FILE, suffix);
+    private LookupResult open(Entry original, List<OwnPath> ownPaths, long largeBytes, Worker worker)
+            throws IOException {
+        LookupResult result = new LookupResult(Outcome.FILE, ownPaths);
         boolean complete = false;
         try {
             complete = tryAdd(result, original, null, largeBytes, worker);

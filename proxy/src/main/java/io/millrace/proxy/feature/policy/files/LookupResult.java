@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.files;
 import io.millrace.proxy.traffic.policy.AcceptedEncodings;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.route.OwnPath;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +23,7 @@ final class LookupResult {
     }
 
     private final Outcome outcome;
-    private final String suffix;
+    private final List<OwnPath> ownPaths;
 
     /** The original, then the forms in {@link #codings}. */
     private final List<FileVariant> variants = new ArrayList<>(1);
@@ -30,17 +31,22 @@ final class LookupResult {
     private final List<ContentCoding> codings = new ArrayList<>();
 
     LookupResult(Outcome outcome) {
-        this(outcome, "");
+        this(outcome, List.of());
     }
 
-    LookupResult(Outcome outcome, String suffix) {
+    LookupResult(Outcome outcome, List<OwnPath> ownPaths) {
         this.outcome = outcome;
-        this.suffix = suffix;
+        this.ownPaths = ownPaths;
     }
 
-    /** What was appended to the path to find the file, such as .html; otherwise "". */
-    String suffix() {
-        return suffix;
+    /** Whether the file was found under another name than the requested one, and a route guards that name. */
+    boolean isGuardedFrom(Request request) {
+        for (int i = 0; i < ownPaths.size(); i++) {
+            if (request.owner().isGuarded(ownPaths.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Ownership: takes {@code variant}. The original comes first. */

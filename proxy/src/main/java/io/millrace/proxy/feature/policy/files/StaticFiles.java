@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.files;
 
 import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.stats.outcome.Outcome;
@@ -14,13 +15,17 @@ import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.PathView;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +68,7 @@ final class StaticFiles implements LocalAction {
     StaticFiles(String policy, StaticConfig config, boolean mounted, FileThreads threads, PolicyContext context) {
         PolicyScope scope = context.scope();
         String pool = config.elsePool();
-        this.lookup = new FileLookup(config, threads);
+        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads);
         this.mounted = mounted;
         this.decodesPaths = context.match().pathForm() == PathForm.DECODED;
         this.threads = threads;
@@ -73,6 +78,19 @@ final class StaticFiles implements LocalAction {
         this.notFound = scope.counter(policy, "not_found");
         this.refused = scope.counter(policy, "refused");
         this.failed = scope.counter(policy, "failed");
+    }
+
+    /** The paths under which clients ask for the fallback itself. In a root of its own it has none. */
+    private static List<OwnPath> fallbackPaths(StaticConfig config, PolicyContext context) {
+        if (config.fallback() == null || config.fallbackRoot() != null) {
+            return List.of();
+        }
+        Stream<String> paths = Stream.of(Objects.requireNonNullElse(config.stripPrefix(), "") + config.fallback());
+        for (PolicyConfig policy :
+                Objects.requireNonNull(context.route()).policies().all()) {
+            paths = paths.flatMap(path -> policy.pathsBefore(path, context.match()).stream());
+        }
+        return paths.map(path -> new OwnPath(OwnPath.Kind.FALLBACK, path)).toList();
     }
 
     private static LocalResponse error(int status, String text, String failure) {
@@ -178,8 +196,9 @@ final class StaticFiles implements LocalAction {
     }
 
     private Decision respond(Request request, LookupResult result) {
-        if (!result.suffix().isEmpty() && request.owner().isGuardedWith(result.suffix())) {
-            return forwardOr(request, NOT_FOUND);
+        if (result.isGuardedFrom(request)) {
+            request.record(forwarded == null ? notFound : forwarded, "guarded_file");
+            return forwarded == null ? NOT_FOUND : Decision.CONTINUE;
         }
         return switch (result.outcome()) {
             case FILE -> counted(request, result.variantFor(request).respond(request));

@@ -1,10 +1,12 @@
 package io.millrace.proxy.feature.policy.respond;
 
 import io.millrace.proxy.config.policy.ActionConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.value.ValueTemplate;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The action {@code respond}: a fixed response. Its headers include Content-Type if it has a body. */
 @NullMarked
@@ -13,6 +15,12 @@ record RespondConfig(int status, Map<String, ValueTemplate> headers, ValueTempla
     @Override
     public Protection protection() {
         return status >= 400 ? Protection.DENY : Protection.NONE;
+    }
+
+    /** A 404 hides the name and not the page, as nginx's {@code internal} does. */
+    @Override
+    public @Nullable Object pageCheck(MatchConfig route) {
+        return status == 404 ? null : this;
     }
 
     @Override

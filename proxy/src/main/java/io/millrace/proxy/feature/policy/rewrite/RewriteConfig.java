@@ -1,10 +1,14 @@
 package io.millrace.proxy.feature.policy.rewrite;
 
+import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.value.ValueTemplate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,8 @@ record RewriteConfig(
         boolean responses)
         implements PolicyConfig {
 
+    private static final Pattern LITERAL_START = Pattern.compile("/(?:[\\w/~-]|\\\\[./-])*");
+
     /** The text that replaces a match: a literal, then pairs of a group's number or name and a literal. */
     public record Replacement(String text, List<String> literals, List<String> groups) {}
 
@@ -37,6 +43,41 @@ record RewriteConfig(
     @Override
     public boolean replacesPrefix() {
         return prefix != null;
+    }
+
+    /** An expression counts as a change of the prefix, from its first literal path to the start of the replacement. */
+    @Override
+    public List<String> pathsBefore(String path, MatchConfig route) {
+        List<String> matched = new ArrayList<>(route.pathPrefixes());
+        route.paths().forEach(each -> matched.add(each.substring(each.indexOf('/'))));
+        if (prefix != null) {
+            return withPrefixes(path, prefix, matched.isEmpty() ? List.of("/") : matched);
+        }
+        if (regex == null || to == null) {
+            return List.of(path);
+        }
+        Matcher literal = LITERAL_START.matcher(regex.pattern());
+        if (literal.find()) {
+            matched.add(literal.group().replace("\\", ""));
+        }
+        List<String> before =
+                withPrefixes(path, to.literals().get(0), matched.isEmpty() ? List.of("/") : matched).stream()
+                        .filter(each -> regex.matcher(each).find())
+                        .toList();
+        boolean alsoUnchanged = before.isEmpty()
+                || (route.pathText().isEmpty() && !regex.matcher(path).find());
+        return alsoUnchanged ? Stream.concat(before.stream(), Stream.of(path)).toList() : before;
+    }
+
+    /** A path outside {@code replacement} stays, because only a route without this rewrite can lead to it. */
+    private static List<String> withPrefixes(String path, String replacement, List<String> prefixes) {
+        String directory = replacement.replaceFirst("/$", "");
+        return path.startsWith(directory + "/")
+                ? prefixes.stream()
+                        .map(each -> each.replaceFirst("/$", "") + path.substring(directory.length()))
+                        .distinct()
+                        .toList()
+                : List.of(path);
     }
 
     @Override

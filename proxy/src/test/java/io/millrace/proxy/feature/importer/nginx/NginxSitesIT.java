@@ -56,6 +56,8 @@ class NginxSitesIT {
                 "try_files $uri/index.html $uri.html $uri @app;",
                 "try_files $uri/index.html @app;",
                 "try_files $uri /index.html;",
+                "location / { try_files $uri $uri/ /index.html; } location = /index.html { internal; }",
+                "location / { try_files $uri $uri/ /app.html; } location ~ \\.html$ { internal; }",
                 "types { text/html html; } try_files $uri /app.html;",
                 "try_files $uri$args $uri$args/ /index.html;",
                 "location / { try_files $uri @html; } location @html { rewrite ^(.*)$ $1.html last; } location ~ \\.html$ { try_files $uri =404; }",

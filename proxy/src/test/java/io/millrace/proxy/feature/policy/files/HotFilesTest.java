@@ -67,8 +67,8 @@ final class HotFilesTest {
             throw new UncheckedIOException(failed);
         }
         StaticConfig config = new StaticConfig(List.of(root), List.of(), null, null, false, false);
-        LookupResult result =
-                new FileLookup(config, new FileThreads(4)).find(FilePath.parse(path), true, largeBytes, worker);
+        LookupResult result = new FileLookup(config, List.of(), new FileThreads(4))
+                .find(FilePath.parse(path), true, largeBytes, worker);
         hot.put(key(1, path), result, nowNanos);
         return result;
     }
