@@ -1,2 +1,2 @@
-/** The program: configuration, listeners, the data path of layer 4 and layer 7, routing and pools. */
+/** The API for embedding a node: {@link io.millrace.proxy.Millrace}. The packages below this one are internal. */
 package io.millrace.proxy;

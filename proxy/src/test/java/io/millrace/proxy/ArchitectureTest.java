@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -117,8 +118,31 @@ class ArchitectureTest {
             "java.util.concurrent.locks.LockSupport.parkNanos");
 
     @ArchTest
-    static final ArchRule packagesKnowOnlyThoseBehindThem =
-            classes().that().doNotHaveSimpleName("package-info").should(knowOnlyPackagesBehindTheirOwn());
+    static final ArchRule packagesKnowOnlyThoseBehindThem = classes()
+            .that()
+            .doNotHaveSimpleName("package-info")
+            .and()
+            .resideOutsideOfPackage("io.millrace.proxy")
+            .should(knowOnlyPackagesBehindTheirOwn());
+
+    @ArchTest
+    static final ArchRule theEmbeddingApiIsAboveAllPackages = classes()
+            .that()
+            .resideInAPackage("io.millrace.proxy")
+            .should()
+            .onlyHaveDependentClassesThat()
+            .resideInAPackage("io.millrace.proxy");
+
+    @ArchTest
+    static void theEmbeddingApiExposesNoInternalType(JavaClasses classes) {
+        assertThat(classes.that(resideInAPackage("io.millrace.proxy")).stream()
+                        .flatMap(type -> type.getMembers().stream())
+                        .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+                        .flatMap(member -> member.getAllInvolvedRawTypes().stream())
+                        .map(JavaClass::getPackageName))
+                .isNotEmpty()
+                .allMatch(name -> name.matches("java\\..*|io.millrace.(proxy|plugin)|io.micrometer.core.instrument"));
+    }
 
     @ArchTest
     static final ArchTests state = ArchTests.in(StateRules.class);

@@ -5,7 +5,6 @@ import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.cli.upgrade.Upgrades;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.client.ConfigFile;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.FatalError;
@@ -15,7 +14,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.Versions;
-import io.millrace.proxy.node.admin.Admin;
+import io.millrace.proxy.node.admin.RunningNode;
 import io.millrace.proxy.node.reload.Reloads;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
@@ -134,18 +133,15 @@ final class Foreground {
             Path file, ConfigReader.Valid read, Orders orders, Consumer<Orders> started, Upgrades upgrades)
             throws NodeStartException, IOException, InterruptedException {
         Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit();
-        try (Admin admin = Admin.open(read.config(), inheritance)) {
-            Node node = Node.start(
-                    read.config(), waiting -> admin.begin(waiting, file, read), inheritance, file, List.of());
+        try (RunningNode running = RunningNode.start(file, read, inheritance, List.of())) {
             started.accept(orders);
-            Reloads reloads = admin.begin(node, file, read);
             if (upgrades != null) {
-                upgrades.begin(node, admin, orders::askUpgrade, orders.stopAsked());
+                upgrades.begin(running.node(), running.admin(), orders::askUpgrade, orders.stopAsked());
                 if (upgrades.isSuccessor()) {
-                    catchUp(orders, reloads);
+                    catchUp(orders, running.reloads());
                 }
             }
-            obey(orders, node, reloads, file != null, upgrades);
+            obey(orders, running, file != null, upgrades);
         }
     }
 
@@ -181,8 +177,10 @@ final class Foreground {
     }
 
     /** Why no failure ends this before a stop: the workers would serve on, and no signal would reach them. */
-    private static void obey(Orders orders, Node node, Reloads reloads, boolean hasFile, Upgrades upgrades)
+    private static void obey(Orders orders, RunningNode running, boolean hasFile, Upgrades upgrades)
             throws InterruptedException {
+        Node node = running.node();
+        Reloads reloads = running.reloads();
         TrafficFirst trafficFirst = new TrafficFirst(reloads.running().config().node());
         trafficFirst.onConfig(reloads.running().config());
         SystemdNotifier systemd = new SystemdNotifier(System.getenv("NOTIFY_SOCKET"));
@@ -207,9 +205,8 @@ final class Foreground {
         if (upgrades != null) {
             upgrades.close();
         }
-        Handover handover = node.handover();
-        systemd.stopping(handover.longest());
-        node.stop(handover.run());
+        systemd.stopping(node.handover().longest());
+        running.shutDown();
     }
 
     private static void leaveAtOnce() {

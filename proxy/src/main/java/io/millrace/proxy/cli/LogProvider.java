@@ -2,6 +2,7 @@ package io.millrace.proxy.cli;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.helpers.BasicMarkerFactory;
@@ -23,6 +24,7 @@ public final class LogProvider implements SLF4JServiceProvider {
 
     /** Makes this provider the one of the process, unless the command line names another. Before the first logger. */
     static void announce() {
+        ProcessLog.takeOver();
         if (System.getProperty("slf4j.provider") == null) {
             System.setProperty("slf4j.provider", LogProvider.class.getName());
             System.setProperty("slf4j.internal.verbosity", "WARN");

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * The log of the process: one line for each event on standard error, written by a thread of its own. {@link ProcessLog} sets the level and format.
  *
- * <p>Logback finds this class by its service file and then looks for no other configuration.
+ * <p>{@link LogProvider} starts it. The jar has no service file for it, which would replace the log of an embedding program.
  *
  * <p>Why: an XML configuration takes a third of the time the process has to start.
  */
@@ -24,6 +24,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
+        ProcessLog.takeOver();
         start(context);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

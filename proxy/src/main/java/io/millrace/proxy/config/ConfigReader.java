@@ -54,7 +54,7 @@ public final class ConfigReader {
      * @param log the log settings as far as they could be read, so that the problems are reported in that format
      */
     public record Invalid(List<ConfigProblem> problems, NamedFiles files, LogConfig log) implements Result {
-        Invalid(List<ConfigProblem> problems) {
+        public Invalid(List<ConfigProblem> problems) {
             this(problems, NamedFiles.NONE, LogConfig.DEFAULT);
         }
 

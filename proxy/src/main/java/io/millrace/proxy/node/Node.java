@@ -181,8 +181,9 @@ public final class Node {
         }
         Node node = new Node(config, transport, inheritance);
         node.features = new NodeFeatures(node, file, supplied, node.logs, Descriptors.probes(node.freeDescriptors));
-        node.nodeMeters.addFeatures(node.features.all());
         try (ConfigChange change = new ConfigChange(config)) {
+            node.features.start();
+            node.nodeMeters.addFeatures(node.features.all());
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
             node.openState();
@@ -194,6 +195,9 @@ public final class Node {
         } catch (ConfigChangeException e) {
             node.closeParts();
             throw new NodeStartException(e);
+        } catch (RuntimeException | Error bug) {
+            node.closeParts();
+            throw bug;
         }
         if (node.decisions.clusterHasTls()) {
             node.tls.shareTickets(node.decisions.store().shared().reports());
@@ -342,6 +346,7 @@ public final class Node {
                 .toList();
         inForce = new InForce(config, bound, List.copyOf(snapshot.pools().all()));
         problems.configure(inForce, snapshot.told().tallies(), logs.active());
+        meters.changed();
     }
 
     private void retire(List<Endpoint> endpoints) {
@@ -586,7 +591,12 @@ public final class Node {
         LOG.info("stopping: {} connections are under way, up to {} s for them", admission.open(), grace.toSeconds());
         awaitConnections(grace);
         int cut = admission.open();
+        // An interrupt ends the grace time, but must not cut the last writes of state and logs.
+        boolean interrupted = Thread.interrupted();
         closeParts();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
         LOG.info("stopped: {} connections were cut", cut);
         return cut;
     }

@@ -45,6 +45,10 @@ final class NodeFeatures implements NodeContext {
         this.supplied = List.copyOf(supplied);
         this.logs = logs;
         this.maxProbes = maxProbes;
+    }
+
+    /** If one feature fails, {@link #close} closes those before it. */
+    void start() {
         Extensions.of(Feature.class).forEach(feature -> parts.add(feature.start(this)));
     }
 
@@ -164,7 +168,11 @@ final class NodeFeatures implements NodeContext {
 
     @Override
     public <T> List<T> supplied(Class<T> type) {
-        return supplied.stream().filter(type::isInstance).map(type::cast).toList();
+        return supplied.stream()
+                .distinct()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class LogLevelRoutes {
     }
 
     private static Answer override(Call call) throws Problem {
+        requireOwnLog();
         LogLevelChange change = call.body(LogLevelChange.class);
         String wanted = change == null ? null : change.level();
         if (change == null || wanted == null) {
@@ -78,7 +79,15 @@ public final class LogLevelRoutes {
                 HttpResponseStatus.BAD_REQUEST, "level: " + what + " (expected: error, warn, info, debug or reset)");
     }
 
-    private static Answer report() {
+    private static void requireOwnLog() throws Problem {
+        if (!ProcessLog.isOwned()) {
+            throw new Problem(
+                    HttpResponseStatus.CONFLICT, "this node is embedded: the program that runs it sets the log level");
+        }
+    }
+
+    private static Answer report() throws Problem {
+        requireOwnLog();
         ProcessLog.ActiveLevel active = ProcessLog.level();
         return Answer.json(new LogLevelReport(active.level(), active.source()));
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,9 @@ public final class StateDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final long CLOSE_SECONDS = 3;
+
+    /** The real paths that this JVM has locked. Closing a second channel to a lock file would release its lock. */
+    private static final Map<Path, StateDirectory> LOCKED = new ConcurrentHashMap<>();
 
     private final Path path;
     private final Map<String, StoredFiles> users = new ConcurrentSkipListMap<>();
@@ -60,19 +64,19 @@ public final class StateDirectory {
         users.values().forEach(StoredFiles::resume);
     }
 
-    /** Returns false if another process has the lock. */
+    /** Returns false if another node has the lock. */
     synchronized boolean tryLock() throws IOException {
         Files.createDirectories(path);
-        if (lock == null) {
-            FileChannel channel =
-                    FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock == null && LOCKED.putIfAbsent(path.toRealPath(), this) == null) {
+            FileChannel channel = null;
             try {
+                channel = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 lock = channel.tryLock() == null ? null : channel;
             } catch (OverlappingFileLockException heldInThisJvm) {
                 return false;
             } finally {
                 if (lock == null) {
-                    channel.close();
+                    release(channel);
                 }
             }
         }
@@ -120,12 +124,17 @@ public final class StateDirectory {
 
     private synchronized void unlock() {
         owned = false;
+        release(lock);
+    }
+
+    private void release(@Nullable FileChannel channel) {
         try {
-            if (lock != null) {
-                lock.close();
+            if (channel != null) {
+                channel.close();
             }
         } catch (IOException e) {
             LOG.debug("releasing state directory {} failed", path, e);
         }
+        LOCKED.values().remove(this);
     }
 }

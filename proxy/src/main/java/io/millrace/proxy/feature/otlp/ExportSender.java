@@ -6,6 +6,7 @@ import io.millrace.healthcheck.http.OutgoingResponse;
 import io.millrace.healthcheck.thread.Backoff;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.traffic.log.ProcessLog;
 import io.opentelemetry.common.ComponentLoader;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.common.export.HttpResponse;
@@ -48,7 +49,9 @@ final class ExportSender implements HttpSender, ComponentLoader {
     private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
 
     static {
-        LIBRARY.setLevel(Level.OFF);
+        if (ProcessLog.isOwned()) {
+            LIBRARY.setLevel(Level.OFF);
+        }
     }
 
     private record Accepted(int getStatusCode, String getStatusMessage) implements HttpResponse {

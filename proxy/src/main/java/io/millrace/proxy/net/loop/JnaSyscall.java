@@ -28,6 +28,7 @@ final class JnaSyscall {
 
     /** The call, which takes its number and four arguments, all {@code long}; null where JNA cannot be loaded. */
     static MethodHandle findOrNull() {
+        Level before = JNA_LOG.getLevel();
         JNA_LOG.setLevel(Level.OFF);
         try {
             preferUnpackedLibrary();
@@ -42,6 +43,8 @@ final class JnaSyscall {
             return null;
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("syscall", e);
+        } finally {
+            JNA_LOG.setLevel(before);
         }
     }
 

@@ -203,14 +203,14 @@ public final class Admin implements AutoCloseable, UpgradePart {
         if (reloads == null) {
             reloads = Reloads.of(steered, file, running, next -> reload(next, steered::reload), guardThread);
             RollbackUpgrade.inherit(reloads, inheritance);
-            begin(steered, file);
+            begin(steered);
         }
         return reloads;
     }
 
-    private void begin(Node steered, Path file) {
+    private void begin(Node steered) {
         node = steered;
-        service = new Service(node, new ReloadRoutes(node, reloads, file, guardThread));
+        service = new Service(node, new ReloadRoutes(node, reloads, guardThread));
         loop = new SideLoop(THREAD_PREFIX, Transport.NIO);
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();

@@ -23,7 +23,6 @@ import io.millrace.proxy.node.reload.ClusterReload;
 import io.millrace.proxy.node.reload.ReloadPreview;
 import io.millrace.proxy.node.reload.Reloads;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +45,10 @@ public final class ReloadRoutes {
     private final ReloadPreview preview;
     private final ClusterReload cluster;
 
-    ReloadRoutes(Node node, Reloads reloads, Path file, ScheduledExecutorService thread) {
+    ReloadRoutes(Node node, Reloads reloads, ScheduledExecutorService thread) {
         this.node = node;
         this.reloads = reloads;
-        this.preview = new ReloadPreview(node, reloads, file, Admin::check);
+        this.preview = new ReloadPreview(node, reloads, Admin::check);
         this.cluster = new ClusterReload(node, reloads, preview, thread);
     }
 

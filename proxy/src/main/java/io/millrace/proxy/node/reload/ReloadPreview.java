@@ -27,7 +27,6 @@ import io.millrace.proxy.node.TlsSetup;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,23 +46,21 @@ import org.jspecify.annotations.NullMarked;
 public final class ReloadPreview {
     private final Node node;
     private final Reloads reloads;
-    private final Path file;
     private final BiConsumer<Config, Loading> checkAdmin;
     /** What a reload cannot change is still as this says. */
     private final Config started;
 
     /** @param checkAdmin checks the files of the {@code admin} section */
-    public ReloadPreview(Node node, Reloads reloads, Path file, BiConsumer<Config, Loading> checkAdmin) {
+    public ReloadPreview(Node node, Reloads reloads, BiConsumer<Config, Loading> checkAdmin) {
         this.node = node;
         this.reloads = reloads;
-        this.file = file;
         this.checkAdmin = checkAdmin;
         this.started = reloads.running().config();
     }
 
     /** Why a reload would refuse the file; empty if it would not. */
     public List<String> problems() {
-        ConfigReader.Result result = ConfigReader.readFile(file);
+        ConfigReader.Result result = reloads.readFile();
         if (!(result instanceof ConfigReader.Valid next)) {
             return lines(Problems.of((ConfigReader.Invalid) result));
         }
@@ -84,7 +81,7 @@ public final class ReloadPreview {
     }
 
     public PreviewReport run() {
-        ConfigReader.Result result = ConfigReader.readFile(file);
+        ConfigReader.Result result = reloads.readFile();
         if (!(result instanceof ConfigReader.Valid read)) {
             return PreviewReport.refused(lines(Problems.of((ConfigReader.Invalid) result)));
         }

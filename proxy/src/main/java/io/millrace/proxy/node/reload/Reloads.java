@@ -76,6 +76,9 @@ public final class Reloads {
     /** How and why the last change was undone; null if it was not, or the file was reloaded since. */
     private volatile String undone;
 
+    /** Of the last invalid configuration; guarded by this object's monitor. */
+    private List<ConfigProblem> lastProblems = List.of();
+
     private volatile boolean heldForCluster;
     private volatile ConfigReader.Valid beforeRollout;
 
@@ -184,10 +187,38 @@ public final class Reloads {
 
     /** @param windowOrNull zero for no guard; null for what the configuration says */
     public synchronized ReloadResult reload(Duration windowOrNull) {
+        return reload(readFile(), windowOrNull);
+    }
+
+    /** As {@link #reload()}, for a configuration from anywhere. A refusal is thrown, with the places of its problems. */
+    public synchronized void reloadOrThrow(ConfigReader.Result read) throws ConfigChangeException {
+        ReloadResult result = reload(read, null);
+        if (result.outcome() == Outcome.INVALID) {
+            throw new ConfigChangeException(lastProblems);
+        } else if (result.outcome() != Outcome.OK) {
+            throw new ConfigChangeException(String.join("; ", result.problems()));
+        }
+    }
+
+    /** What the file says now; a problem if the node has no file. */
+    public ConfigReader.Result readFile() {
+        if (file != null) {
+            return ConfigReader.readFile(file);
+        }
+        ConfigProblem problem = new ConfigProblem(
+                running.text().file(),
+                0,
+                0,
+                "",
+                "the node has no configuration file; only the program that started it can reload it, with a new text");
+        return new ConfigReader.Invalid(List.of(problem));
+    }
+
+    private ReloadResult reload(ConfigReader.Result read, Duration windowOrNull) {
         if (heldForCluster) {
             return finish(fail("a reload of the cluster is under way (expected: its end, or ctl rollback)"));
         }
-        return reloadInTurn(windowOrNull);
+        return apply(read, windowOrNull);
     }
 
     /** While this is set, only {@link #reloadInTurn} reloads. */
@@ -197,7 +228,10 @@ public final class Reloads {
 
     /** As {@link #reload(Duration)}, for this node's turn in a reload of the cluster. */
     public synchronized ReloadResult reloadInTurn(Duration windowOrNull) {
-        ConfigReader.Result result = ConfigReader.readFile(file);
+        return apply(readFile(), windowOrNull);
+    }
+
+    private ReloadResult apply(ConfigReader.Result result, Duration windowOrNull) {
         return finish(
                 result instanceof ConfigReader.Valid valid
                         ? swapTo(valid, windowOrNull)
@@ -371,7 +405,8 @@ public final class Reloads {
         }
     }
 
-    private static ReloadResult refuse(List<ConfigProblem> problems) {
+    private ReloadResult refuse(List<ConfigProblem> problems) {
+        lastProblems = problems;
         LOG.warn("reload refused, the old configuration keeps running; problems follow");
         problems.forEach(problem -> LOG.warn("{}", problem));
         return result(

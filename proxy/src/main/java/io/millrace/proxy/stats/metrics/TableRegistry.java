@@ -12,6 +12,19 @@ import org.jspecify.annotations.NullMarked;
 public final class TableRegistry extends SimpleMeterRegistry {
     private final List<MeterTable<?>> tables = new CopyOnWriteArrayList<>();
 
+    private volatile Runnable listener = () -> {};
+
+    /** Sets the one listener for added and removed meters and rows. It must not block. */
+    public void onChange(Runnable listener) {
+        this.listener = listener;
+        config().onMeterAdded(meter -> changed()).onMeterRemoved(meter -> changed());
+    }
+
+    /** To be called after the rows of tables were replaced. */
+    public void changed() {
+        listener.run();
+    }
+
     public void add(MeterTable<?> table) {
         tables.add(table);
     }

@@ -43,7 +43,19 @@ public final class ProcessLog {
     private static boolean muted;
     private static volatile boolean json;
 
+    private static volatile boolean owned;
+
     private ProcessLog() {}
+
+    /** Makes the log Millrace's own. Until then, the settings here have no effect and Logback need not be present. */
+    public static void takeOver() {
+        owned = true;
+    }
+
+    /** False in a program that embeds Millrace. */
+    public static boolean isOwned() {
+        return owned;
+    }
 
     /** Applies the command line; null stands for a flag that was not given. */
     public static synchronized void useFlags(LogConfig.@Nullable Level level, LogConfig.@Nullable Format format) {
@@ -84,6 +96,9 @@ public final class ProcessLog {
     }
 
     private static void apply() {
+        if (!owned) {
+            return;
+        }
         Level level = muted ? Level.OFF : Level.toLevel(level().level().name());
         boolean debug = level.equals(Level.DEBUG);
         setLevel(Logger.ROOT_LOGGER_NAME, debug ? Level.INFO : level);
