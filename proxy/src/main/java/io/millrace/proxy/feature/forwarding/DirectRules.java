@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.forwarding;
 
+import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -87,6 +88,14 @@ final class DirectRules {
             """;
 
     private DirectRules() {}
+
+    /** Whether the table has handshakes or half-closed connections. The kernel does not report those while they are quiet. */
+    static boolean hasPartlyOpenFlows(Service service, NftTable table) throws IOException {
+        return service.mode() == Mode.DIRECT
+                && service.tcp()
+                && !(table.list("opening", 1).isEmpty()
+                        && table.list("closing", 1).isEmpty());
+    }
 
     /** An ICMP error quotes a reply of the endpoint, after 8 bytes of its own. The endpoint needs it to find the path MTU. */
     static Map<String, Object> values(Service service) {

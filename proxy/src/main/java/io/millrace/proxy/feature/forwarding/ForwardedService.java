@@ -48,6 +48,7 @@ final class ForwardedService {
     private final Host host;
     private final long id;
     private final Supplier<Forwarder.@Nullable Wanted> wanted;
+    private final NftTable table;
     private final Installation installation;
     private final Targets targets;
     private final Steering steering;
@@ -87,7 +88,7 @@ final class ForwardedService {
         this.host = host;
         this.figures = new ServiceFigures(service);
         this.id = HashKey.of(service.table());
-        NftTable table = new NftTable(host.flows(), service);
+        table = new NftTable(host.flows(), service);
         NftTable decisions = new NftTable(host.decisions(), service);
         installation = new Installation(service, table, host.owner());
         targets = new Targets(decisions, service);
@@ -316,7 +317,9 @@ final class ForwardedService {
                         && !placement.keepers().contains(record.flow().endpoint()));
             }
             census = flows.sweep(Forwarder.now());
-            emptySweeps = policy.retired() && census.used().isEmpty() ? emptySweeps + 1 : 0;
+            boolean drained =
+                    policy.retired() && census.used().isEmpty() && !DirectRules.hasPartlyOpenFlows(service, table);
+            emptySweeps = drained ? emptySweeps + 1 : 0;
             Set<InetSocketAddress> used =
                     new HashSet<>(sessions.sweep(Forwarder.now()).used());
             Stream.of(census.used(), placement.keepers(), placement.unusable()).forEach(used::addAll);

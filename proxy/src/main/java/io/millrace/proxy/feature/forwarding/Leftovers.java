@@ -91,9 +91,7 @@ final class Leftovers {
                 ? !new Conntrack(netlink, service)
                         .list(entry -> !entry.flow().isClosed(), 1)
                         .isEmpty()
-                : !table.list("flows", 1).isEmpty()
-                        || !table.list("closing", 1).isEmpty()
-                        || !table.list("opening", 1).isEmpty();
+                : !table.list("flows", 1).isEmpty() || DirectRules.hasPartlyOpenFlows(service, table);
     }
 
     private static boolean removeIfStale(

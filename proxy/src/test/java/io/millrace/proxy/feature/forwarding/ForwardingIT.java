@@ -373,6 +373,64 @@ class ForwardingIT {
     }
 
     @Test
+    void quietHalfClosedConnectionsSurviveARestartThatTurnsForwardingOff(@TempDir Path unused) throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, PLAIN);
+            Client marker = lab.connect(List.of(NAT4), 1, 'a').get(0);
+            List<Client> halfClosed = lab.connect(TCP.subList(1, TCP.size()), 1, 'a');
+            lab.await(0, state -> state.flows().open() == 1);
+            for (Client client : halfClosed) {
+                client.tcp().getOutputStream().write('h');
+                assertThat(client.tcp().getInputStream().read()).isEqualTo('a');
+                client.tcp().shutdownOutput();
+            }
+            lab.await(
+                    0,
+                    state -> state.service().mode() == Mode.NAT || state.flows().open() == 0);
+            lab.stop(0);
+            lab.start(0, PLAIN.replaceAll("forwarding: \\w+", "forwarding: relay"));
+
+            // When this table has gone, the node has had the time to remove any other that it takes for unused.
+            lab.await(
+                    0,
+                    state -> state.service().mode() == Mode.DIRECT
+                            || state.flows().open() == 1);
+            marker.close();
+            lab.await(0, state -> !state.service().equals(NAT4));
+            lab.download(halfClosed, 20);
+        }
+    }
+
+    @Test
+    void aRestartNeverMixesOldAndNewAccessAndEndpoints(@TempDir Path unused) throws Exception {
+        String closedA = config(TCP, DENY, "").replaceAll(", \\{ name: b, .*?\" ] }", "");
+        String openB = PLAIN.replaceAll("\\{ name: a, .*role: backup,", "{ name: b,");
+        try (ForwardingLab lab = new ForwardingLab(null);
+                Background threads = new Background()) {
+            lab.start(0, closedA);
+            for (String next : List.of(openB, closedA)) {
+                lab.stop(0);
+                Future<?> restart = threads.start(() -> lab.start(0, next));
+                List<Future<Boolean>> clients = TCP.stream()
+                        .map(service -> threads.start(() -> {
+                            while (!restart.isDone()) {
+                                Client client = lab.client(service);
+                                assertThat(client.ask()).as("%s", client).isIn('b', '!');
+                                client.close();
+                            }
+                            return true;
+                        }))
+                        .toList();
+                restart.get();
+                for (Future<Boolean> client : clients) {
+                    client.get();
+                }
+                lab.awaitNewClients(TCP, next.equals(openB) ? 'b' : '!');
+            }
+        }
+    }
+
+    @Test
     void aSecondReloadOpensNoFormerEndpointToNewlyAllowedClients(@TempDir Path unused) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             String closedA = config(TCP, DENY, "").replaceAll(", \\{ name: b, .*?\" ] }", "");
