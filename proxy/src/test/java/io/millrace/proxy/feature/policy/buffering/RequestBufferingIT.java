@@ -21,11 +21,13 @@ import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -154,6 +156,28 @@ final class RequestBufferingIT extends BufferingFixture {
             Pace.pause(Duration.ofMillis(20));
             node.reload(file(keys, next.address()).replace(": app,", ": " + pool + ","));
             assertThat(client.exchange("abcd").text()).isEqualTo(servedBy);
+        }
+    }
+
+    @Test
+    @Tag("traffic")
+    void anUploadFollowsAReloadAfterDiscoveryHasChangedEndpoints() throws Exception {
+        Path found = Files.writeString(directory.resolve("found.yaml"), "endpoints: [ '" + app.address() + "' ]");
+        String blue = file("", app.address()) + "  - { name: green, health-check: off, discovery: { file: '" + found
+                + "' } }\n";
+        node = TestNode.start(1, blue);
+        try (RecordingBackend next = RecordingBackend.start(BackendScript.ok("next"));
+                RawClient client = node.connect()) {
+            Files.writeString(found, "endpoints: [ '" + next.address() + "' ]");
+            Await.until(
+                    "the endpoint is discovered",
+                    () -> node.node().context().active().pools().stream()
+                            .flatMap(pool -> pool.endpoints().stream())
+                            .anyMatch(endpoint -> endpoint.address().getPort() == next.port()));
+            client.send(EXPECTING).reader().responseHead();
+            Pace.pause(Duration.ofMillis(20));
+            node.reload(blue.replace("pool: app", "pool: green"));
+            assertThat(client.exchange("abcd").text()).isEqualTo("next");
         }
     }
 
