@@ -49,6 +49,12 @@ public interface FilterRequest {
     /** The user whom an earlier {@code auth} policy or filter has identified. */
     Optional<String> user();
 
+    /** A claim of the token that an earlier {@code auth.jwt} has verified. */
+    Optional<String> claim(String name);
+
+    /** The common name of the client certificate that this listener has verified. */
+    Optional<String> certificateName();
+
     /** Names the user for the access log and later policies. The cache then treats the request as authenticated. */
     void setUser(String name);
 

@@ -6,7 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The headers of a request or response. Names match in any case. A value has one character for each byte (ISO 8859-1).
+ * The headers of a request or response. A name matches in any case, and also its aliases, such as X_Tenant for
+ * X-Tenant. A value has one character for each byte (ISO 8859-1).
  *
  * <p>An edit throws {@link IllegalArgumentException} for an invalid name, a control character in the value, a header that
  * frames the message or controls the connection (such as Content-Length), and beyond 200 edits or 32 KiB in one call.
@@ -31,6 +32,6 @@ public interface Headers {
     /** Adds a header beside those of its name. */
     void add(String name, String value);
 
-    /** Removes all headers of this name. In a request, that includes aliases such as X_Tenant for X-Tenant. */
+    /** Removes all headers of this name. */
     void remove(String name);
 }

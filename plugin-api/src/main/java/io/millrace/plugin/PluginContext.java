@@ -19,7 +19,7 @@ public interface PluginContext {
     /** An optional whole number. */
     long number(String key, long otherwise);
 
-    /** An optional switch: true, false, on or off. */
+    /** An optional switch: true or false. */
     boolean flag(String key, boolean otherwise);
 
     /**

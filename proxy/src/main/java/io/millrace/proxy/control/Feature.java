@@ -23,6 +23,11 @@ public interface Feature extends FeatureSpec {
     /** Does what {@code millrace check} adds to reading the file, such as opening the files that it names. */
     default void checkFiles(Config config, Loading files) {}
 
+    /** The same for the preview of a reload on a running node. */
+    default void checkFiles(Config config, Loading files, NodeContext node) {
+        checkFiles(config, files);
+    }
+
     /** What {@code millrace check} counts for it, such as "address pools 2". */
     default List<String> summary(Config config) {
         return List.of();

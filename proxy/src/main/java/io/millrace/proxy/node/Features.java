@@ -17,6 +17,7 @@ public final class Features implements Extensions.Provider {
         Extension[] all = {
             // Features start in this order and stop in reverse.
             new io.millrace.proxy.feature.links.LinksFeature(),
+            new io.millrace.proxy.feature.plugin.PluginFeature(),
             new io.millrace.proxy.feature.discovery.DiscoveryFeature(),
             new io.millrace.proxy.feature.policy.auth.JwtFeature(),
             // It binds ports, so it follows the features that wait for other services in a start.
@@ -42,6 +43,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.policy.ratelimit.RateLimitSpec(),
             new io.millrace.proxy.feature.policy.concurrency.ConcurrencyLimitSpec(),
             new io.millrace.proxy.feature.policy.auth.AuthSpec(),
+            new io.millrace.proxy.feature.plugin.FiltersSpec(),
             new io.millrace.proxy.feature.policy.maxbody.BodyLimitSpec(),
             new io.millrace.proxy.feature.policy.rewrite.RewriteSpec(),
             new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfRequests(),

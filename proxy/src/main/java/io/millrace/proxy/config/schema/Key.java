@@ -28,7 +28,7 @@ public record Key<T>(String name, ValueType<T> type, boolean required, T default
 
     /** Whether this is a section whose default is none, which a file may also write as {@code off} or {@code none}. */
     boolean mayBeOff() {
-        if (type instanceof ShortForm) {
+        if (type instanceof ShortForm || (type instanceof ListType<?> list && list.item() instanceof ShortForm)) {
             // Its short form is a name, which may be "off" unless the default says otherwise.
             return "off".equals(defaultText);
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Endpoints that a pool finds in a file, in DNS, in Consul or in Kubernetes. */
+/** Endpoints that a pool finds in a file, in DNS, in Consul, in Kubernetes or through a plug-in. */
 @NullMarked
 public final class DiscoveryFeature implements Feature {
     @Override

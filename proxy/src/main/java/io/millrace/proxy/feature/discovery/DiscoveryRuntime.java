@@ -15,6 +15,7 @@ import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.control.store.StateDirectory;
+import io.millrace.proxy.feature.plugin.NodePlugins;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -137,7 +138,8 @@ final class DiscoveryRuntime {
                 initial(pool, settings.source(), before == null ? inherited : StoredSet.of(before.set()), unsaved);
         DiscoveredSet set = new DiscoveredSet(pool, settings, initial, NanoClock.now());
         LongAdder failures = before == null ? new LongAdder() : before.failures();
-        SourceThread source = new SourceThread(set, settings, clients, this::wake, failures);
+        SourceThread source =
+                new SourceThread(set, settings, clients, node.part(NodePlugins.class), this::wake, failures);
         source.start();
         return new Running(set, source, before == null ? new LongAdder() : before.changes(), failures);
     }
@@ -161,12 +163,12 @@ final class DiscoveryRuntime {
             StoredSet earlier = replaced.find(pool, source.identity());
             chosen = earlier == null ? chosen : earlier;
         }
-        if (chosen == null || (present == null && !source.describe().equals(chosen.source()))) {
+        if (chosen == null || (present == null && !source.canStartWith(chosen))) {
             return List.of();
         }
         try {
             List<Instance> endpoints = chosen.instances();
-            if (source.describe().equals(chosen.source()) && !chosen.equals(onDisk)) {
+            if (source.canStartWith(chosen) && !chosen.equals(onDisk)) {
                 unsaved.add(chosen);
             }
             return endpoints;

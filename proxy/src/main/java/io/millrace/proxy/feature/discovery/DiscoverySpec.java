@@ -20,6 +20,7 @@ import io.millrace.proxy.config.spec.ViaSpec;
 import io.millrace.proxy.config.value.Addresses;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.FileType;
+import io.millrace.proxy.feature.plugin.PluginSpec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -132,7 +133,7 @@ final class DiscoverySpec {
             "none",
             "The EndpointSlices of a Kubernetes Service");
 
-    private static final List<Key<?>> SOURCES = List.of(FILE, SRV, CONSUL, KUBERNETES);
+    private static final List<Key<?>> SOURCES = List.of(FILE, SRV, CONSUL, KUBERNETES, PluginSpec.SOURCE);
     private static final Key<Duration> STALE_AFTER = Key.withDefault(
             "stale-after",
             Scalars.duration("3s", "15m"),
@@ -142,7 +143,7 @@ final class DiscoverySpec {
     static final Key<Values> DISCOVERY = Key.optional(
             "discovery",
             new Section(
-                    List.of(FILE, SRV, CONSUL, KUBERNETES, STALE_AFTER),
+                    List.of(FILE, SRV, CONSUL, KUBERNETES, PluginSpec.SOURCE, STALE_AFTER),
                     Map.of(
                             "oneOf",
                             SOURCES.stream()
@@ -190,7 +191,7 @@ final class DiscoverySpec {
                 reading.refuse(
                         discovery.spot(),
                         (sources == 0 ? "no source" : "several sources")
-                                + " (expected: one of file, srv, consul, kubernetes)");
+                                + " (expected: one of file, srv, consul, kubernetes, plugin)");
             }
             checkFile(keys.of(FILE), keys, reading);
             checkServer(keys.of(CONSUL), CONSUL_SERVER, reading);
@@ -283,7 +284,7 @@ final class DiscoverySpec {
                 pools.put(
                         pool.of(PoolSpec.NAME),
                         new DiscoveryConfig.PoolDiscovery(
-                                source(discovery, ConfigSpec.names(root)),
+                                source(pool.of(PoolSpec.NAME), discovery, ConfigSpec.names(root)),
                                 discovery.of(STALE_AFTER),
                                 zones,
                                 ViaSpec.build(pool, Values.NONE)));
@@ -292,7 +293,11 @@ final class DiscoverySpec {
         return pools.isEmpty() ? null : new DiscoveryConfig(pools);
     }
 
-    private static SourceConfig source(Values discovery, NamePolicy dns) {
+    private static SourceConfig source(String pool, Values discovery, NamePolicy dns) {
+        if (discovery.says(PluginSpec.SOURCE)) {
+            Values plugin = discovery.of(PluginSpec.SOURCE);
+            return new SourceConfig.OfPlugin(PluginSpec.source(pool, plugin), plugin.of(PluginSpec.INTERVAL));
+        }
         if (discovery.says(FILE)) {
             return new SourceConfig.OfFile(discovery.of(FILE).path().toAbsolutePath());
         }

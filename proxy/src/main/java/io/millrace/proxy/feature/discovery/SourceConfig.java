@@ -2,6 +2,8 @@ package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.proxy.config.value.Sha256;
+import io.millrace.proxy.feature.plugin.NodePlugins;
+import io.millrace.proxy.feature.plugin.PluginUse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -29,13 +31,20 @@ sealed interface SourceConfig {
             Server server = kubernetes.server();
             more = (server == null ? "" : server.url()) + " "
                     + kubernetes.families().name();
+        } else if (this instanceof OfPlugin plugin) {
+            more = plugin.use().fingerprint();
         }
         return Sha256.hex((describe() + "\n" + more).getBytes(StandardCharsets.UTF_8))
                 .substring(0, 16);
     }
 
+    /** Whether a stored set is of the service that it looks up. */
+    default boolean canStartWith(StoredSet set) {
+        return describe().equals(set.source());
+    }
+
     /** Creates the source, which has its set confirmed at least once in {@code confirmEvery}. */
-    EndpointSource open(Duration confirmEvery, RegistryClients clients);
+    EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins);
 
     /** Whether a restarted server may report old sets, as Consul does while it replays its Raft log. */
     default boolean mayReplay() {
@@ -54,8 +63,27 @@ sealed interface SourceConfig {
         }
 
         @Override
-        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins) {
             return new FileSource(file);
+        }
+    }
+
+    /** The source of a plug-in. */
+    record OfPlugin(PluginUse use, Duration interval) implements SourceConfig {
+        @Override
+        public String describe() {
+            return "plugin " + use.name();
+        }
+
+        /** Only its settings say what it looks up. */
+        @Override
+        public boolean canStartWith(StoredSet set) {
+            return identity().equals(set.identity());
+        }
+
+        @Override
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins) {
+            return new PluginSource(plugins, use, Math.min(interval.toNanos(), confirmEvery.toNanos()));
         }
     }
 
@@ -71,7 +99,7 @@ sealed interface SourceConfig {
         }
 
         @Override
-        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins) {
             return new SrvSource(this, confirmEvery);
         }
     }
@@ -92,7 +120,7 @@ sealed interface SourceConfig {
         }
 
         @Override
-        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins) {
             return new ConsulSource(this, confirmEvery, clients);
         }
     }
@@ -119,7 +147,7 @@ sealed interface SourceConfig {
         }
 
         @Override
-        public EndpointSource open(Duration confirmEvery, RegistryClients clients) {
+        public EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins) {
             return server == null
                     ? () -> {
                         throw new IOException(NO_SERVER);

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.thread.Backoff;
 import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.feature.plugin.NodePlugins;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import java.io.IOException;
@@ -41,11 +42,12 @@ final class SourceThread {
             DiscoveredSet set,
             DiscoveryConfig.PoolDiscovery settings,
             RegistryClients clients,
+            NodePlugins plugins,
             Runnable onNews,
             LongAdder failures) {
         Duration confirmEvery = settings.staleAfter().dividedBy(3);
         this.set = set;
-        this.source = settings.source().open(confirmEvery, clients);
+        this.source = settings.source().open(confirmEvery, clients, plugins);
         // Looking at a file burdens no server, and its repair applies within a second like any change.
         long longestWaitNanos =
                 source instanceof FileSource ? FIRST_WAIT_NANOS : Math.min(LONGEST_WAIT_NANOS, confirmEvery.toNanos());

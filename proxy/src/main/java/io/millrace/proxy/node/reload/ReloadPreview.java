@@ -72,7 +72,7 @@ public final class ReloadPreview {
     private TlsSetup load(Config config, Loading files) {
         CookieSecrets.load(config, files);
         checkAdmin.accept(config, files);
-        Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files));
+        Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files, node.context()));
         return TlsSetup.check(config, files);
     }
 

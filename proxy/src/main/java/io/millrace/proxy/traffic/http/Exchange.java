@@ -14,6 +14,7 @@ import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
+import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
@@ -324,6 +325,16 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         advanceResponse();
     }
 
+    /** A response that had to wait for its reviews has begun. */
+    void onResponseReviewed() {
+        // A complete response leaves with its end, as gRPC needs it for one that has only trailers.
+        if (delayedEnd == null || responder.holdsData()) {
+            downstream.flushAnswer();
+        }
+        moved();
+        advanceResponse();
+    }
+
     /** Sends what waits of the response. Then reads on from its source, or ends it. */
     void advanceResponse() {
         responder.drain();
@@ -338,7 +349,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void onDownstreamWritable() {
         if (responder.buffers()) {
             advanceResponse();
-        } else if (!responder.rateExhausted()) {
+        } else if (!responder.inReview() && !responder.rateExhausted()) {
             resumeSource();
         }
     }
@@ -568,6 +579,10 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         recorder.failed(failure, phase(), false);
         state = State.RESPONDING;
         responder.close();
+        if (failure.side() != Side.UPSTREAM || failure == Failure.REQUEST_TIMEOUT) {
+            // These errors cannot wait: they end a connection, free resources or have no time left.
+            request.takeReviews();
+        }
         responder.send(failure.response(), this);
         complete(false, null, 0);
     }

@@ -43,6 +43,7 @@ public enum Failure {
     OUT_OF_MEMORY(Side.INTERNAL, By.RESOURCES, 503, "the load balancer is short of memory"),
     BODY_UNREADABLE(Side.INTERNAL, By.RESOURCES, 500, "cannot read the response body"),
     BUFFER_UNREADABLE(Side.INTERNAL, By.RESOURCES, 500, "cannot read the buffered body"),
+    FILTER_FAILED(Side.INTERNAL, By.FAULT, 500, "a filter failed"),
     BUG(Side.INTERNAL, By.FAULT, 500, "internal error");
 
     private static final List<Cause> CAUSES = Arrays.stream(values())

@@ -57,10 +57,14 @@ public record ForwardedPolicy(ForwardedConfig config, Networks trusted) {
 
     /** Whether a received field is left out because of who sent it, or because the proxy writes its own. */
     boolean replaces(FieldName name, boolean trusted) {
+        return trusted ? name == FieldName.X_FORWARDED_FOR && config.forwardedFor() : needsTrust(name);
+    }
+
+    /** Whether only a trusted proxy may send this header. */
+    public static boolean needsTrust(FieldName name) {
         return switch (name) {
-            case X_FORWARDED_FOR -> !trusted || config.forwardedFor();
-            case X_FORWARDED_PROTO, X_FORWARDED_HOST, X_REQUEST_ID, FORWARDED -> !trusted;
-            default -> !trusted && tellsCertificate(name);
+            case X_FORWARDED_FOR, X_FORWARDED_PROTO, X_FORWARDED_HOST, X_REQUEST_ID, FORWARDED -> true;
+            default -> tellsCertificate(name);
         };
     }
 

@@ -11,10 +11,12 @@ import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.Response;
 import io.millrace.proxy.traffic.policy.ResponseFilter;
 import io.millrace.proxy.traffic.policy.ResponseRate;
+import io.millrace.proxy.traffic.policy.ResponseReview;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -51,6 +53,9 @@ final class Responder implements BodyTransform.Output {
 
     /** Null until a response is buffered. It lies between the transform and the pacer. */
     private @Nullable ResponseBuffer buffer;
+
+    /** Null unless the response waits for a review. It lies before the pacer. */
+    private @Nullable HeldResponse held;
 
     /** Set from a backend's internal redirect until the local response. Meanwhile the backend's body is dropped. */
     private InternalRedirect.@Nullable Target redirect;
@@ -153,14 +158,37 @@ final class Responder implements BodyTransform.Output {
             writeLocal(head, replacement);
             return false;
         }
-        downstream.answerHead(head, transform == null ? framing : BodyFraming.CHUNKED);
+        reviewHead(head, framing);
         return true;
+    }
+
+    private void reviewHead(ResponseHead head, BodyFraming received) {
+        BodyFraming framing = transform == null ? received : BodyFraming.CHUNKED;
+        Deque<ResponseReview> reviews = request.takeReviews();
+        if (reviews == null) {
+            sendReviewedHead(head, framing);
+        } else {
+            held = new HeldResponse(exchange, head, framing, reviews);
+            held.start();
+        }
+    }
+
+    void sendReviewedHead(ResponseHead head, BodyFraming framing) {
+        held = null;
+        exchange.tap.sending(head);
+        downstream.answerHead(head, framing);
+    }
+
+    /** Whether the response waits for a review. If so, {@link Exchange#onResponseReviewed} or a failure follows. */
+    boolean inReview() {
+        return held != null;
     }
 
     /** Edits the head of a 101, which the client's side sends when it becomes a tunnel. */
     void editUpgrade(ResponseHead head, byte @Nullable [] cookie) {
         hideRedirect(head);
         filter(head, null, BodyFraming.NONE, cookie);
+        exchange.tap.sending(head);
     }
 
     /**
@@ -251,7 +279,6 @@ final class Responder implements BodyTransform.Output {
         if (cookieFilter != null) {
             cookieFilter.apply(request, http.response());
         }
-        exchange.tap.sending(head);
         return result;
     }
 
@@ -267,7 +294,7 @@ final class Responder implements BodyTransform.Output {
     /** Returns whether a streamed body follows. */
     private boolean writeLocal(ResponseHead head, LocalResponse local) {
         BodyFraming framing = localFraming(head, local);
-        downstream.answerHead(head, transform == null ? framing : BodyFraming.CHUNKED);
+        reviewHead(head, framing);
         if (framing == BodyFraming.NONE || head.contentLength() == 0) {
             return false;
         }
@@ -313,7 +340,9 @@ final class Responder implements BodyTransform.Output {
     }
 
     void writeToClient(ByteBuf source, int bytes) {
-        if (pacer != null && pacer.active()) {
+        if (held != null) {
+            held.append(source, bytes);
+        } else if (pacer != null && pacer.active()) {
             pacer.write(source, bytes);
         } else {
             recorder.sent(bytes);
@@ -323,7 +352,7 @@ final class Responder implements BodyTransform.Output {
 
     /** Lets the next {@code bytes} of the body come straight from {@code source}, if nothing has to see them. */
     void splice(TcpSocket source, long bytes) {
-        if (transform == null && redirect == null && !buffers() && (pacer == null || !pacer.active())) {
+        if (transform == null && redirect == null && held == null && !buffers() && (pacer == null || !pacer.active())) {
             downstream.spliceAnswer(source, bytes);
         }
     }
@@ -352,18 +381,21 @@ final class Responder implements BodyTransform.Output {
         return pacer != null && pacer.full();
     }
 
-    /** Whether a bandwidth group or the response's rate causes the wait, which then counts against no timeout. */
+    /** Whether a review, a bandwidth group or the response's rate causes the wait, which then counts against no timeout. */
     boolean throttled() {
-        return downstream.throttled() || (pacer != null && pacer.waiting());
+        return held != null || downstream.throttled() || (pacer != null && pacer.waiting());
     }
 
-    /** Whether a part of the body still waits for the response's rate, or in its buffer. */
+    /** Whether a part of the response still waits for a review, for its rate, or in its buffer. */
     boolean holdsData() {
-        return (pacer != null && pacer.holdsData()) || (buffer != null && buffer.holdsData());
+        return held != null || (pacer != null && pacer.holdsData()) || (buffer != null && buffer.holdsData());
     }
 
     /** Whether the source of the body has to stop. */
     boolean full() {
+        if (held != null) {
+            return true;
+        }
         return (buffer != null && buffer.active()) ? buffer.full() : clientFull();
     }
 
@@ -409,6 +441,10 @@ final class Responder implements BodyTransform.Output {
 
     /** Frees what the response holds. Harmless if there is nothing. */
     void close() {
+        if (held != null) {
+            held.close();
+            held = null;
+        }
         closeBuffer();
         forgetRedirect();
         if (pacer != null) {
@@ -443,6 +479,7 @@ final class Responder implements BodyTransform.Output {
     int heldBytes() {
         return (transform == null ? 0 : transform.heldBytes())
                 + (streamed == null ? 0 : streamed.heldBytes())
+                + (held == null ? 0 : held.heldBytes())
                 + (pacer == null ? 0 : pacer.heldBytes())
                 + (buffer == null ? 0 : buffer.heldBytes());
     }

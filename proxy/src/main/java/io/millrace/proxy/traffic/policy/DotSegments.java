@@ -20,7 +20,7 @@ public final class DotSegments {
     }
 
     /** The path without dot segments. {@code ..} at the root stays there. */
-    static byte[] remove(byte[] path, int from, int to) {
+    public static byte[] remove(byte[] path, int from, int to) {
         byte[] out = new byte[to - from];
         int length = 0;
         int at = from;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The actions that run when a request ends, each with its argument. Reused, so that adding one allocates nothing.
  *
- * <p>Threading: the worker of the client's connection. Limits: one for each filter of the request's plan.
+ * <p>Threading: the worker of the client's connection. Limits: two for each filter of the request's plan.
  */
 @NullMarked
 final class EndActions {

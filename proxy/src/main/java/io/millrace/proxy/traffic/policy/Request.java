@@ -13,7 +13,9 @@ import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +85,7 @@ public final class Request {
     private Map<String, String> claims = Map.of();
     private @Nullable List<String> responseCookies;
     private @Nullable EndActions endActions;
+    private @Nullable Deque<ResponseReview> reviews;
 
     /** The headers from this index on were added by header edits. */
     private int firstEdit;
@@ -110,6 +113,7 @@ public final class Request {
         authenticated = false;
         claims = Map.of();
         responseCookies = null;
+        reviews = null;
         if (record != null && record.wantsRealClient()) {
             record.realClient(realClient());
         }
@@ -214,6 +218,11 @@ public final class Request {
         return claims.get(name);
     }
 
+    /** All claims of the verified token. The map does not change. */
+    public Map<String, String> claims() {
+        return claims;
+    }
+
     /** Sets the claims of a verified token. The map must not change, and its values must be valid in a header. */
     public void setClaims(Map<String, String> verified) {
         authenticated = true;
@@ -234,6 +243,21 @@ public final class Request {
     /** Null if there are none. */
     public @Nullable List<String> responseCookies() {
         return responseCookies;
+    }
+
+    /** Has the response reviewed after all response filters, and before the reviews that were added earlier. */
+    public void reviewResponse(ResponseReview review) {
+        if (reviews == null) {
+            reviews = new ArrayDeque<>(2);
+        }
+        reviews.addFirst(review);
+    }
+
+    /** Removes the reviews and returns them in the order in which they run; null if there are none. */
+    public @Nullable Deque<ResponseReview> takeReviews() {
+        Deque<ResponseReview> taken = reviews;
+        reviews = null;
+        return taken;
     }
 
     public Worker worker() {

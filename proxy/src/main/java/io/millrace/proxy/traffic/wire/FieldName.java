@@ -113,7 +113,7 @@ public enum FieldName {
     }
 
     /** Whether the field speaks about one connection only and is never forwarded. */
-    boolean hopByHop() {
+    public boolean hopByHop() {
         return reach == HOP_BY_HOP;
     }
 

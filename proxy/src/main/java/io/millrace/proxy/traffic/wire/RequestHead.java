@@ -51,6 +51,13 @@ public final class RequestHead extends Head {
         resetStartLine();
     }
 
+    /** A copy of this COMPLETE head, with its edits, that belongs to no pool. */
+    public RequestHead copy() {
+        RequestHead copy = new RequestHead(rules());
+        copy.copyRequest(this);
+        return copy;
+    }
+
     /** Makes this head equal to a COMPLETE one, with its edits. */
     public void copyRequest(RequestHead other) {
         copyFrom(other);
@@ -154,6 +161,11 @@ public final class RequestHead extends Head {
         System.arraycopy(text, 0, rewritten, 0, end);
         rewrittenPathEnd = pathEnd;
         rewrittenEnd = end;
+    }
+
+    /** Whether the text is a host with an optional port. */
+    public static boolean isAuthority(byte[] text) {
+        return Authority.hostEndOrMinusOne(text, 0, text.length) > 0;
     }
 
     /** Forwards {@code text[0, end)} as Host, if it is a host with an optional port. The received host stays readable. */

@@ -28,6 +28,17 @@ public final class ResponseHead extends Head {
         super(rules);
     }
 
+    /** A copy of this COMPLETE head, with its edits, that belongs to no pool. */
+    public ResponseHead copy() {
+        ResponseHead copy = new ResponseHead(rules());
+        copy.copyFrom(this);
+        copy.status = status;
+        copy.reasonStart = reasonStart;
+        copy.reasonEnd = reasonEnd;
+        copy.keepAliveHeader = keepAliveHeader;
+        return copy;
+    }
+
     /** Status code, 100 to 999. */
     public int status() {
         return status;

@@ -31,7 +31,7 @@ class KubernetesSourceTest {
         Path token = Files.writeString(directory.resolve("token"), "first\n");
         return new SourceConfig.OfKubernetes(
                         new SourceConfig.Server(api.url(), token, null), "prod", "shop", port, families)
-                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()));
+                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()), null);
     }
 
     private EndpointSource source() throws IOException {

@@ -116,7 +116,7 @@ class SrvSourceTest {
         NamePolicy dns = new NamePolicy(
                 List.of(), NamePolicy.Families.IPV4_FIRST, Duration.ofSeconds(20), second, second, second);
         return new SourceConfig.OfSrv(NAME, List.of(address), port, dns)
-                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()));
+                .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()), null);
     }
 
     @Test

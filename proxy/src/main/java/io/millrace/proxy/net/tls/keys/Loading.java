@@ -70,6 +70,10 @@ public final class Loading {
         problems.add(file.origin().problem(message));
     }
 
+    public void refuse(ConfigProblem problem) {
+        problems.add(problem);
+    }
+
     /** Two files that are sound, and yet no engine takes them. */
     public void refuse(CertificateFiles files, Throwable cause) {
         Throwable root = cause;

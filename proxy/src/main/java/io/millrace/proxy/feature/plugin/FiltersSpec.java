@@ -1,0 +1,57 @@
+package io.millrace.proxy.feature.plugin;
+
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.policy.PolicyConfig.Protection;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.traffic.policy.PlanBuilder;
+import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyType;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** The policy {@code filters}. */
+@NullMarked
+public final class FiltersSpec extends PolicyType<List<Located<Values>>, FiltersSpec.Filters> {
+    /** The filters of a listener or route, in their order. */
+    public record Filters(List<PluginUse> uses) implements PolicyConfig {
+        @Override
+        public String describe() {
+            return uses.stream().map(PluginUse::name).collect(Collectors.joining(", ", "filters: ", ""));
+        }
+
+        @Override
+        public Protection protection() {
+            return Protection.DENY;
+        }
+
+        /** A filter may decide by the route or the path, so passing it on one route says nothing about another. */
+        @Override
+        public Object check(MatchConfig route) {
+            return List.of(this, route);
+        }
+
+        @Override
+        public String requestEdits() {
+            return uses.stream().map(PluginUse::fingerprint).collect(Collectors.joining(" "));
+        }
+    }
+
+    public FiltersSpec() {
+        super(PluginSpec.FILTERS, Phase.GUARD, Merge.ADD);
+    }
+
+    @Override
+    public Filters build(List<Located<Values>> items) {
+        return new Filters(PluginSpec.filters(items));
+    }
+
+    @Override
+    public void compile(Filters config, PolicyContext context, PlanBuilder plan) {
+        NodePlugins plugins = context.part(NodePlugins.class);
+        plan.endRateLimits();
+        config.uses().forEach(use -> plan.filterRequests(new PluginFilter(plugins.filter(use), context.scope())));
+    }
+}
