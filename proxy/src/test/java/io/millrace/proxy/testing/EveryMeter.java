@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 
 /** A node that has every meter there is. */
 public final class EveryMeter implements AutoCloseable {
@@ -40,7 +41,9 @@ public final class EveryMeter implements AutoCloseable {
                 folder.resolve("a.crl"), CERTIFICATE, Instant.now().plus(1, ChronoUnit.DAYS));
         Files.writeString(folder.resolve("endpoints.yaml"), "endpoints: []\n");
         RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
+        PluginJars.write(folder.resolve("a.jar"), ResourceFilter.class, Map.of());
         String text = """
+                plugins: [ %1$s/a.jar ]
                 listeners:
                   - name: web
                     bind: 127.0.0.1:0
@@ -49,6 +52,7 @@ public final class EveryMeter implements AutoCloseable {
                     routes:
                       - { match: { host: "*.example.com", path: /v1/ }, pool: app, max-body: 1MiB, buffering: on }
                       - { match: { path: /jwt/ }, pool: app, auth: { jwt: { issuer: a, audience: a, keys: %1$s/a.pem } } }
+                      - { match: { path: /filtered/ }, pool: app, filters: resource }
                       - { pool: app, cache: on }
                   - name: secure
                     bind: 127.0.0.1:0
