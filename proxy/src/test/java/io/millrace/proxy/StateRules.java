@@ -35,7 +35,7 @@ final class StateRules {
         assertThat(users(classes, "RecordKey.kind")).containsOnly("RecordKind", "StateFile", "Decisions");
     }
 
-    /** The others write logs, sockets, copies of static files and the output of a command. */
+    /** The others write logs, sockets, copies of static files and jars, and the output of a command. */
     @ArchTest
     static void onlyTheStoreWritesState(JavaClasses classes) {
         JavaClasses ofNode = classes.that(JavaClass.Predicates.resideOutsideOfPackage("..proxy.cli.."));
@@ -55,6 +55,7 @@ final class StateRules {
                         "OpenFile",
                         "FileSnapshot",
                         "SpoolFile",
+                        "PluginJar",
                         "DrillCommand");
     }
 

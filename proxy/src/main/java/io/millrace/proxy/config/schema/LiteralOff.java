@@ -19,6 +19,7 @@ final class LiteralOff {
             "index",
             "interface",
             "kubernetes",
+            "plugin",
             "realm",
             "remove",
             "search",

@@ -92,6 +92,7 @@ final class OffKeysTest {
             "namespace",
             "networks",
             "path-regex",
+            "plugins",
             "path-suffix",
             "pool",
             "pools",

@@ -67,6 +67,6 @@ final class PluginSourceIT extends PluginFixture implements EndpointSourceFactor
         assertThat(get("/").status()).isEqualTo(200);
         millrace.close();
         startFor("billing");
-        assertThat(admin("GET /pools/found")).contains("found").doesNotContain("east");
+        assertThat(admin("GET /pools/found")).contains("found").doesNotContain(backend.address());
     }
 }

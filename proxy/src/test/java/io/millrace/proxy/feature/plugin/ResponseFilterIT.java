@@ -95,7 +95,7 @@ final class ResponseFilterIT extends PluginFixture {
     }
 
     @Test
-    @ExpectedLog("invalid")
+    @ExpectedLog("malformed status line")
     void itSeesTheErrorForABrokenBackendWithItsOwnAttributes() throws IOException {
         backendResponse = "nonsense\r\n\r\n";
         start(new TestFilter(
