@@ -33,7 +33,9 @@ enum Door {
     SCRAPE,
     GOODPUT,
     GOODPUT_TUNED,
-    BUFFERING;
+    BUFFERING,
+    FILTER,
+    FILTER_BLOCKING;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
@@ -48,7 +50,8 @@ enum Door {
         SCRAPE("scrape-"),
         GOODPUT("goodput-"),
         GOODPUT_TUNED("goodput-"),
-        BUFFERING("buffering-");
+        BUFFERING("buffering-"),
+        FILTER("filter-");
 
         private final String templatePrefix;
 
@@ -72,6 +75,7 @@ enum Door {
             case HTTP_CHECKS -> Group.HTTP_CHECKS;
             case SITES -> Group.SITES;
             case BUFFERING -> Group.BUFFERING;
+            case FILTER, FILTER_BLOCKING -> Group.FILTER;
             case API -> Group.API;
             case SCRAPE -> Group.SCRAPE;
             case GOODPUT -> Group.GOODPUT;

@@ -34,7 +34,7 @@ record Fleet(int size) {
             case TCP_CHECKS, HTTP_CHECKS -> CHECKED;
             case SITES -> SITES;
             case SCRAPE -> SCRAPED;
-            case MINIMAL, BUFFERING, PRODUCTION, CONTENT, HTTP3, API, GOODPUT, GOODPUT_TUNED -> new Fleet(0);
+            case MINIMAL, BUFFERING, FILTER, PRODUCTION, CONTENT, HTTP3, API, GOODPUT, GOODPUT_TUNED -> new Fleet(0);
         };
     }
 

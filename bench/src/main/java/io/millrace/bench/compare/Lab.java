@@ -229,7 +229,7 @@ final class Lab implements AutoCloseable {
 
     private int backendPort(Door.Group group) {
         return switch (group) {
-            case MINIMAL, BUFFERING, CONTENT, API -> backendPort();
+            case MINIMAL, BUFFERING, FILTER, CONTENT, API -> backendPort();
             case PRODUCTION, HTTP3 -> productionPort();
             case TCP_CHECKS, HTTP_CHECKS, SITES, SCRAPE -> firstPort + FLEET_OFFSET;
             case GOODPUT, GOODPUT_TUNED -> throw new IllegalArgumentException(group + " has no shared backend");

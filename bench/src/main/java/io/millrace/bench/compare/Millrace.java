@@ -90,6 +90,9 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (Files.exists(tree.resolve("docs/traffic/BUFFERING.md"))) {
             doors.add(Door.BUFFERING);
         }
+        if (Files.isDirectory(tree.resolve("plugin-api"))) {
+            doors.addAll(Set.of(Door.FILTER, Door.FILTER_BLOCKING));
+        }
         return doors;
     }
 
@@ -134,6 +137,8 @@ record Millrace(String name, Path tree, String java, String flags, String transp
                 "transport: " + transportAndNode(),
                 "POOL",
                 pool,
+                "PLUGIN",
+                group == Door.Group.FILTER ? TenantPlugin.writeJar(lab.file(name + "-plugin.jar")) : "",
                 "IF_POLICIES",
                 Template.onlyIf(hasPolicies()));
         Path file = lab.fill(group, "millrace.yaml", name, backendPort, own);

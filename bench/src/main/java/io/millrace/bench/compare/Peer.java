@@ -31,7 +31,7 @@ record Peer(String name, Kind kind, String program) implements Contender {
 
     @Override
     public Set<Door> doors() {
-        Set<Door> doors = EnumSet.complementOf(EnumSet.of(Door.API, Door.SCRAPE));
+        Set<Door> doors = EnumSet.complementOf(EnumSet.of(Door.API, Door.SCRAPE, Door.FILTER, Door.FILTER_BLOCKING));
         doors.removeIf(door -> switch (kind) {
             case HAPROXY -> door.group() == Door.Group.CONTENT || door == Door.BUFFERING;
             case NGINX -> door == Door.TCP_CHECKS || door == Door.HTTP_CHECKS;

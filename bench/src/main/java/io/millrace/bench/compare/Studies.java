@@ -35,7 +35,17 @@ final class Studies {
                     ContentStudy.BROWSER),
             new ContentStudy("cache-http1", "Cache hit of 8 KB, HTTP/1.1", Door.CACHE, "8k"),
             new ContentStudy("cache-h2", "Cache hit of 8 KB, HTTP/2 over TLS", Door.CACHE_TLS, "8k"),
-            new BufferingCostStudy("buffering-1k", "Buffered POST of 1 KB", Door.BUFFERING),
+            new RouteCostStudy(
+                    "buffering-1k",
+                    "Buffered POST of 1 KB",
+                    Door.BUFFERING,
+                    lab -> List.of("-s", UploadStudy.postScript(lab, 1000))),
+            new RouteCostStudy("filter", "Non-blocking filter", Door.FILTER, lab -> List.of("-H", "X-Tenant: acme")),
+            new RouteCostStudy(
+                    "filter-blocking",
+                    "Filter on its own threads",
+                    Door.FILTER_BLOCKING,
+                    lab -> List.of("-H", "X-Tenant: acme")),
             new UploadStudy("buffering-1m", "Buffered upload of 1 MB", Door.BUFFERING),
             new Throughput("http-keep-alive", "HTTP/1.1, keep-alive", Door.HTTP, "/", false, 1),
             new Throughput(

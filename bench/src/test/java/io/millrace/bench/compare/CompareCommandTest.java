@@ -35,7 +35,7 @@ class CompareCommandTest {
                 .extracting(Study::name)
                 .containsExactly("latency-30", "latency-60", "latency-90");
         assertThat(Studies.named(List.of("production", "content", "buffering", "minimal")))
-                .filteredOn(study -> !(study instanceof BufferingCostStudy))
+                .filteredOn(study -> !(study instanceof RouteCostStudy))
                 .containsExactlyElementsOf(Studies.all().stream()
                         .filter(RequestsPerCpuSecond.class::isInstance)
                         .toList());

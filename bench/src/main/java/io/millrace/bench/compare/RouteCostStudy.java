@@ -1,11 +1,13 @@
 package io.millrace.bench.compare;
 
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/** Requests per CPU second for small POSTs on a buffered route, beside a streamed route of the same node. */
+/** Requests per CPU second on a route with one policy, beside a plain route of the same node. */
 @NullMarked
-record BufferingCostStudy(String name, String title, Door door) implements Study.OnRunning {
+record RouteCostStudy(String name, String title, Door door, Function<Lab, List<String>> wrkArguments)
+        implements Study.OnRunning {
     @Override
     public List<Figure> figures() {
         return List.of(Figure.SHARE_OF_PLAIN, Figure.PER_CPU_SECOND);
@@ -27,6 +29,6 @@ record BufferingCostStudy(String name, String title, Door door) implements Study
     }
 
     private RoutePair routes(Lab lab, Server server) {
-        return new RoutePair(lab, server, door, List.of("-s", UploadStudy.postScript(lab, 1000)));
+        return new RoutePair(lab, server, door, wrkArguments.apply(lab));
     }
 }
