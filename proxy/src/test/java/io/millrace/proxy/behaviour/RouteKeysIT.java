@@ -11,6 +11,7 @@ import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,21 @@ final class RouteKeysIT {
                   - { match: { scheme: http }, redirect: { location: "%{scheme}://%{host}:%{listener_port}%{target}" } }
                   - { match: { path: /who, source: office }, respond: { body: "office %{scheme}" } }
                   - { match: { path: /who }, pool: app }
+                  - { match: { raw: { target: "/%61?b" } }, respond: { body: target } }
                   - { match: { path: /host, headers: { Host: { regex: . } } }, respond: { body: named } }
+              - name: sent
+                bind: 127.0.0.1:0
+                protocol: http
+                routes:
+                  - { match: { raw: { target: "/?a" } }, respond: { body: target } }
+                  - { match: { raw: { query: { contains: "%41" } } }, respond: { body: query } }
+                  - { match: { raw: { query: { present: false } } }, respond: { body: none } }
+              - name: switched
+                bind: 127.0.0.1:0
+                protocol: http
+                routes:
+                  - { match: { file-exists: DIR/down }, respond: { status: 503 } }
+                  - { match: { not: { file-exists: DIR/down } }, respond: { body: open } }
               - name: logged
                 bind: 127.0.0.1:0
                 protocol: http
@@ -151,6 +166,44 @@ final class RouteKeysIT {
         EachVersion.Reply forwarded = http.get(node, "/who", PROTO, "https");
         assertThat(forwarded.body()).isEqualTo("/who");
         assertThat(forwarded.headers()).containsEntry("x-scheme", "https");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/?a, target",
+        "http://a?a, target",
+        "http://a/?a, target",
+        "/?%61, 404",
+        "/?x=%41, query",
+        "/%41?A, 404",
+        "/, none",
+        "/?, none"
+    })
+    void rawSeesTheTargetAndTheQueryAsSent(String target, String expected) throws Exception {
+        assertThat(get("sent", target, "")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @EnumSource(EachVersion.class)
+    void theRawTargetIsTheSameInEveryVersion(EachVersion http) throws Exception {
+        assertThat(http.get(node, "/%61?b", PROTO, "https").body()).isEqualTo("target");
+    }
+
+    @Test
+    void aFileSwitchesRoutesWithoutAReload() throws Exception {
+        assertThat(switched()).isEqualTo("open");
+        Path file = Files.createFile(directory.resolve("down"));
+        Await.until("the site closes", () -> switched().equals("503"));
+        Files.delete(file);
+        Await.until("the site opens", () -> switched().equals("open"));
+    }
+
+    private static String switched() {
+        try {
+            return get("switched", "/", "");
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.proxy.config.policy;
 
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.value.Cidr;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param methods any of these, in upper case
  * @param headers all of these; names are in lower case
  * @param query all of these
+ * @param raw all of these; their names are {@code target} and {@code query}
+ * @param file must exist; null for no such condition
  * @param scheme null for any
  * @param sources any of these
  * @param not none of these; they have no {@code not} of their own
@@ -39,6 +42,8 @@ public record MatchConfig(
         List<String> methods,
         List<ValueMatch> headers,
         List<ValueMatch> query,
+        List<ValueMatch> raw,
+        @Nullable Path file,
         @Nullable Scheme scheme,
         List<Cidr> sources,
         List<MatchConfig> not) {
@@ -59,6 +64,8 @@ public record MatchConfig(
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
+                null,
                 null,
                 List.of(),
                 List.of());
@@ -73,6 +80,8 @@ public record MatchConfig(
     public boolean needsMoreThanRequestLine() {
         return !headers.isEmpty()
                 || !query.isEmpty()
+                || !raw.isEmpty()
+                || file != null
                 || scheme != null
                 || !sources.isEmpty()
                 || not.stream().anyMatch(MatchConfig::needsMoreThanRequestLine);
@@ -97,6 +106,8 @@ public record MatchConfig(
                 methods,
                 List.of(),
                 List.of(),
+                List.of(),
+                null,
                 null,
                 List.of(),
                 not.stream().filter(other -> !other.needsMoreThanRequestLine()).toList());
@@ -119,6 +130,8 @@ public record MatchConfig(
                 methods,
                 headers,
                 query,
+                raw,
+                file,
                 scheme,
                 sources,
                 not);
@@ -137,6 +150,8 @@ public record MatchConfig(
                 methods,
                 headers,
                 query,
+                raw,
+                file,
                 scheme,
                 sources,
                 others);
@@ -161,6 +176,10 @@ public record MatchConfig(
         List<String> conditions = new ArrayList<>(methods);
         headers.forEach(header -> conditions.add(header.name()));
         query.forEach(parameter -> conditions.add("?" + parameter.name()));
+        raw.forEach(part -> conditions.add("raw-" + part.name()));
+        if (file != null) {
+            conditions.add("file-exists");
+        }
         if (scheme != null) {
             conditions.add(scheme.word());
         }

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.config.policy.TextPart;
 import io.millrace.proxy.config.policy.ValueMatch;
 import io.millrace.proxy.config.value.Cidr;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,19 +18,30 @@ public record RouteConditions(
         List<String> methods,
         List<ValueMatch> headers,
         List<ValueMatch> query,
+        List<ValueMatch> raw,
+        List<Path> files,
         @Nullable Scheme scheme,
         List<Cidr> sources,
         List<MatchConfig> not) {
 
     public static RouteConditions of(MatchConfig match) {
         return new RouteConditions(
-                match.methods(), match.headers(), match.query(), match.scheme(), match.sources(), match.not());
+                match.methods(),
+                match.headers(),
+                match.query(),
+                match.raw(),
+                Stream.ofNullable(match.file()).toList(),
+                match.scheme(),
+                match.sources(),
+                match.not());
     }
 
     boolean isEmpty() {
         return methods.isEmpty()
                 && headers.isEmpty()
                 && query.isEmpty()
+                && raw.isEmpty()
+                && files.isEmpty()
                 && scheme == null
                 && sources.isEmpty()
                 && not.isEmpty();
@@ -38,7 +50,7 @@ public record RouteConditions(
     /** A measure of the work of a comparison; at least 1. */
     long size() {
         long size = 1L + methods.size() + sources.size() + 16L * not.size();
-        for (List<ValueMatch> matches : List.of(headers, query)) {
+        for (List<ValueMatch> matches : List.of(headers, query, raw)) {
             for (ValueMatch match : matches) {
                 size += 4 + match.values().size();
             }
@@ -51,6 +63,8 @@ public record RouteConditions(
         return (others.methods.isEmpty() || (!methods.isEmpty() && others.methods.containsAll(methods)))
                 && imply(headers, others.headers)
                 && imply(query, others.query)
+                && raw.containsAll(others.raw)
+                && files.containsAll(others.files)
                 && (others.scheme == null || others.scheme == scheme)
                 && (others.sources.isEmpty() || (!sources.isEmpty() && others.sources.containsAll(sources)))
                 && not.containsAll(others.not);
@@ -67,6 +81,7 @@ public record RouteConditions(
         if ((common.isEmpty() && !methods.isEmpty())
                 || exclude(headers, others.headers)
                 || exclude(query, others.query)
+                || exclude(raw, others.raw)
                 || (scheme != null && others.scheme != null && scheme != others.scheme)
                 || (!sources.isEmpty() && !others.sources.isEmpty() && !sources.equals(others.sources))
                 || !not.isEmpty()
@@ -77,6 +92,8 @@ public record RouteConditions(
                 common,
                 Stream.concat(headers.stream(), others.headers.stream()).toList(),
                 Stream.concat(query.stream(), others.query.stream()).toList(),
+                Stream.concat(raw.stream(), others.raw.stream()).toList(),
+                Stream.concat(files.stream(), others.files.stream()).toList(),
                 scheme == null ? others.scheme : scheme,
                 sources.isEmpty() ? others.sources : sources,
                 List.of());
@@ -87,7 +104,8 @@ public record RouteConditions(
         return methods.size() < 2
                 ? List.of(this)
                 : methods.stream()
-                        .map(method -> new RouteConditions(List.of(method), headers, query, scheme, sources, not))
+                        .map(method ->
+                                new RouteConditions(List.of(method), headers, query, raw, files, scheme, sources, not))
                         .toList();
     }
 

@@ -20,6 +20,8 @@ import io.millrace.proxy.config.value.Addresses;
 import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.config.value.ExclusionsType;
 import io.millrace.proxy.config.value.FieldsType;
+import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileType;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.NetworkList;
 import io.millrace.proxy.config.value.RegexType;
@@ -91,6 +93,16 @@ public final class MatchSpec {
                     false),
             "any",
             "Conditions on decoded query parameters, which must all hold");
+    private static final Key<List<ValueMatch>> RAW = Key.optional(
+            "raw",
+            new ValueMatchesType(Scalars.text("target or query", MAX_NAME_LENGTH, "target|query", text -> text), false),
+            "any",
+            "Conditions on the whole query, or on the target (path and query), as the client sent them");
+    private static final Key<FileRef> FILE_EXISTS = Key.optional(
+            "file-exists",
+            new FileType(),
+            "none",
+            "File or directory that must exist on this node. A change applies within a second");
 
     static final Key<List<Located<Pattern>>> HOST_REGEX = Key.optional(
             "host-regex",
@@ -127,7 +139,7 @@ public final class MatchSpec {
 
     /** What a listener that sees only a TLS server name cannot match. */
     static final List<Key<?>> HTTP_ONLY =
-            List.of(PATH, PATH_PREFIX, PATH_SUFFIX, PATH_REGEX, IGNORE_CASE, METHOD, HEADERS, QUERY, SCHEME);
+            List.of(PATH, PATH_PREFIX, PATH_SUFFIX, PATH_REGEX, IGNORE_CASE, METHOD, HEADERS, QUERY, RAW, SCHEME);
 
     private static final List<Key<?>> CONDITIONS = List.of(
             HOST,
@@ -140,8 +152,10 @@ public final class MatchSpec {
             METHOD,
             HEADERS,
             QUERY,
+            RAW,
             SCHEME,
-            SOURCE);
+            SOURCE,
+            FILE_EXISTS);
 
     static final Key<List<Located<Values>>> NOT = Key.optional(
             "not",
@@ -192,6 +206,8 @@ public final class MatchSpec {
                 values(match, METHOD).stream().distinct().sorted().toList(),
                 Objects.requireNonNullElse(match.of(HEADERS), List.of()),
                 Objects.requireNonNullElse(match.of(QUERY), List.of()),
+                Objects.requireNonNullElse(match.of(RAW), List.of()),
+                match.says(FILE_EXISTS) ? match.of(FILE_EXISTS).path().toAbsolutePath() : null,
                 match.of(SCHEME),
                 values(match, SOURCE),
                 values(match, NOT).stream()

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The conditions of a route that the index of the route table does not decide. Immutable.
  *
  * <p>Headers count as the client sent them, also those that are not forwarded, such as Upgrade. Only regular expressions,
- * query parameters and sources allocate.
+ * query parameters, files and sources allocate.
  */
 @NullMarked
 public final class RequestConditions {
@@ -100,6 +100,31 @@ public final class RequestConditions {
         }
         match.headers().forEach(header -> all.add(header(header)));
         match.query().forEach(parameter -> all.add(parameter(parameter)));
+        match.raw().forEach(part -> all.add(raw(part)));
+        if (match.file() != null) {
+            FilePresence file = FilePresence.of(match.file());
+            all.add(0, request -> request.decideOnce(file));
+        }
+    }
+
+    /** A missing query is empty, and an empty one is not present. */
+    private static Predicate<RouteRequest> raw(ValueMatch match) {
+        ValueCondition test = new ValueCondition(match, false);
+        boolean onlyQuery = match.name().equals("query");
+        boolean onlyPresence = match.values().isEmpty() && match.regex() == null;
+        return request -> {
+            RequestHead head = request.head();
+            byte[] bytes = head.bytes();
+            int end = head.targetEnd();
+            int start = onlyQuery ? Math.min(head.pathEnd() + 1, end) : head.pathStart();
+            if (!onlyQuery && start == head.pathEnd()) {
+                // The backend gets http://host?a as /?a.
+                bytes = ("/" + new String(bytes, start, end - start, ISO_8859_1)).getBytes(ISO_8859_1);
+                start = 0;
+                end = bytes.length;
+            }
+            return onlyPresence ? (start < end) == match.present() : test.passes(bytes, start, end);
+        };
     }
 
     private static Predicate<RouteRequest> allOf(List<Predicate<RouteRequest>> conditions) {

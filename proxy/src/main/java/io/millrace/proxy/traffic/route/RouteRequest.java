@@ -5,7 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.re2j.Pattern;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ public class RouteRequest {
     private byte[] scratch = {};
     private @Nullable String hostText;
     private @Nullable String pathText;
+    private @Nullable Map<BooleanSupplier, Boolean> decided;
 
     /** Holds the host, and the path as it was sent. */
     byte[] bytes = ROOT;
@@ -47,6 +51,7 @@ public class RouteRequest {
      */
     public final RouteRequest set(byte[] text, int hostFrom, int hostTo, int pathFrom, int pathTo) {
         head = null;
+        decided = null;
         hostText = null;
         bytes = text;
         hostStart = hostFrom;
@@ -54,6 +59,14 @@ public class RouteRequest {
         sentStart = pathFrom;
         sentEnd = pathTo;
         return this;
+    }
+
+    /** The first result of a changing condition, so that a request cannot miss both a route and its opposite. */
+    public final boolean decideOnce(BooleanSupplier condition) {
+        if (decided == null) {
+            decided = new HashMap<>(2);
+        }
+        return decided.computeIfAbsent(condition, BooleanSupplier::getAsBoolean);
     }
 
     /** Only for conditions of HTTP listeners. */

@@ -36,6 +36,10 @@ final class MatchKeysTest {
             http, FILE            | path-suffix: '%2'                         | a percent-encoded end of a path
             http, FILE            | host: a, ignore-case: true                | ignore-case without a path
             http, FILE            | not: { not: { host: a } }                 | unknown key "not"
+            http                  | raw: { query: '' }, file-exists: missing  | valid
+            http                  | raw: { path: /a }                         | target or query
+            http                  | file-exists: ''                           | a file path
+            tls-passthrough, FILE | raw: { query: a }                         | raw of a route by server name
             http, FILE            | not: {}                                   | excludes every request
             http, FILE            | not: []                                   | empty list
             http, FILE            | not: [ a, { path: b } ]                   | not[1].path: not valid
