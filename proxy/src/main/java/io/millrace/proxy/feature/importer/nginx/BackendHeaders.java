@@ -49,14 +49,14 @@ final class BackendHeaders {
                         header, "Millrace forwards upgrades; add a route that denies requests with this header"));
         for (Directive header : headers(draft.scope(), target.directive())) {
             String name = header.arg(0);
-            NginxText text = draft.text(header.arg(1));
+            NginxText text = target.fillIn(draft.text(header.arg(1)));
             if (!name.matches(NAME_FORM) || name.matches("(?i)proxy-auth.*")) {
                 draft.refuse(header, "Millrace cannot set this header; delete it");
             } else if (name.equalsIgnoreCase("Host")) {
-                host = host(draft, header, text, host);
+                host = host(draft, header, text);
             } else if (!isDefault(draft, name.toLowerCase(Locale.ROOT), text)
                     && !RouteGuards.isCopied(draft.scope(), header)) {
-                String value = value(draft, header, text, target);
+                String value = value(draft, header, text);
                 if (value.isEmpty()) {
                     removed.add(name);
                 } else if (seen.add(name.toLowerCase(Locale.ROOT))) {
@@ -77,9 +77,9 @@ final class BackendHeaders {
     }
 
     /** "" for the client's own. */
-    private static String host(RouteDraft draft, Directive header, NginxText text, String proxyHost) {
-        if (text.variable().matches("http_host|proxy_host")) {
-            return text.variable().equals("proxy_host") ? proxyHost : "";
+    private static String host(RouteDraft draft, Directive header, NginxText text) {
+        if (text.variable().equals("http_host")) {
+            return "";
         }
         String host = NginxVariables.template(draft.flow(), text, false);
         if (host == null || host.isEmpty()) {
@@ -105,14 +105,12 @@ final class BackendHeaders {
     }
 
     /** "" removes the header, so that a client cannot supply one that nginx would have replaced. */
-    private static String value(RouteDraft draft, Directive header, NginxText text, ProxyTarget target) {
+    private static String value(RouteDraft draft, Directive header, NginxText text) {
         String answered = RouteGuards.answeredHeader(draft.scope(), header.arg(1));
         if (answered.matches("(?i)Remote-User|X-Auth-Request-User|X-Forwarded-User")) {
             return "%{user}";
         }
-        String value = text.variable().equals("proxy_host")
-                ? target.host()
-                : NginxVariables.template(draft.flow(), text, false);
+        String value = NginxVariables.template(draft.flow(), text, false);
         if (value == null && header.arg(1).contains("ssl_client_")) {
             draft.refuse(
                     header,

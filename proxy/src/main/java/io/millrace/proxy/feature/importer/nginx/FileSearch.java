@@ -62,7 +62,7 @@ final class FileSearch {
                     context.out()
                             .refusedGuard(
                                     directive,
-                                    "a fixed file before the requested one, such as a maintenance page, is not looked for; delete it from this line");
+                                    "a fixed file before the requested one, such as a maintenance page, needs a root with a fixed, absolute name; write one");
                 }
                 continue;
             }
@@ -118,7 +118,7 @@ final class FileSearch {
     }
 
     /** Whether the path comes from an argument such as $uri/index.html, and is fixed only because $uri is known. */
-    private static boolean extendsRequestedName(Directive directive, RequestFlow flow, NginxText path) {
+    static boolean extendsRequestedName(Directive directive, RequestFlow flow, NginxText path) {
         String uri = flow.path().constant();
         return uri != null
                 && directive.args().stream()
@@ -141,7 +141,7 @@ final class FileSearch {
     }
 
     /** Unknown without a {@code root}, or with one that depends on more than the path. */
-    private static NginxText fileName(NginxContext context, RequestFlow flow, NginxText path) {
+    static NginxText fileName(NginxContext context, RequestFlow flow, NginxText path) {
         NginxScope owner = flow.scope.owner("root", "alias");
         Directive root = owner.find("root", "alias");
         if (root == null) {

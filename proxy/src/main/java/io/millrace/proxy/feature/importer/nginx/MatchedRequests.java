@@ -22,7 +22,7 @@ record MatchedRequests(List<RequestCheck> must, List<RequestCheck> mustNot) {
         List<RequestCheck> checks = new ArrayList<>();
         for (RequestCheck old : must) {
             TextPattern listed = old.pattern().isFinite() ? old.pattern() : narrowed.pattern();
-            if (old.isAbout(check) && check.subject() != Subject.SOURCE && listed.isFinite()) {
+            if (old.isAbout(check) && check.subject().isExclusive() && listed.isFinite()) {
                 List<String> common = listed.values().stream()
                         .filter(old.pattern()::accepts)
                         .filter(narrowed.pattern()::accepts)

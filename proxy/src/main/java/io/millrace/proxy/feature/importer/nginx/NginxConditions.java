@@ -41,12 +41,19 @@ final class NginxConditions {
         List<String> words = words(condition);
         Split split = new Split();
         if (words.size() == 2 && words.get(0).matches("-[fdex]") && !isSwitch(condition)) {
-            context.out().differs(condition, "Millrace cannot test for a file, so the block never applies");
+            context.out().differs(condition, "a route can test only for a fixed file, so the block never applies");
             split.no().add(flow);
+        } else if (words.size() == 2 && words.get(0).matches("!?-[fe]")) {
+            variables.resolve(flow, words.get(1)).forEach(name -> split.add(FileTests.split(name.flow(), name.text())));
+            return words.get(0).startsWith("!") ? split.negated() : split;
         } else if (words.size() == 1 || (words.size() == 3 && words.get(1).matches("!?(?:=|~\\*?)|!="))) {
 
             for (Valued subject : variables.resolve(flow, words.get(0))) {
-                split.add(test(subject, words, condition, variables));
+                split.add(test(
+                        new Valued(subject.flow(), TextTests.subject(subject.flow(), subject.text(), condition)),
+                        words,
+                        condition,
+                        variables));
             }
 
         } else {
@@ -132,7 +139,7 @@ final class NginxConditions {
     private static boolean isSwitch(Directive condition) {
         return !condition.children("return").isEmpty()
                 || !condition.children("set").isEmpty()
-                || !words(condition).get(1).matches(".*(?:uri|request_filename).*");
+                || !words(condition).get(1).matches(".*\\$\\{?\\w*(?:uri|request_filename).*");
     }
 
     private static boolean denies(Directive condition) {

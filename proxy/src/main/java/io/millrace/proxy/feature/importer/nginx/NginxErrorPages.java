@@ -104,12 +104,29 @@ final class NginxErrorPages {
         NginxScope named =
                 target(page).startsWith("@") ? draft.flow().server.locations().named(target(page)) : null;
         if (named != null) {
-            List<FlowEnding> ends = RequestPhases.probe(draft.context(), draft.flow(), named);
+            List<FlowEnding> ends = withSameFiles(draft, RequestPhases.probe(draft.context(), draft.flow(), named));
             return ends.size() == 1 ? ends : List.of();
         }
         return target(page).matches("/[^$?]*")
-                ? RequestPhases.probe(draft.context(), draft.flow(), target(page))
+                ? withSameFiles(draft, RequestPhases.probe(draft.context(), draft.flow(), target(page)))
                 : List.of();
+    }
+
+    /** A page is chosen once, by the files that the route asks for and those that exist now. */
+    private static List<FlowEnding> withSameFiles(RouteDraft draft, List<FlowEnding> ends) {
+        List<FlowEnding> possible = ends.stream()
+                .filter(end -> testedFiles(end.flow()).stream()
+                        .allMatch(file -> testedFiles(draft.flow()).contains(file) || new File(file.value()).exists()))
+                .toList();
+        return possible.stream()
+                .filter(end -> !testedFiles(end.flow()).isEmpty())
+                .findFirst()
+                .map(List::of)
+                .orElse(possible);
+    }
+
+    private static List<TextPattern> testedFiles(RequestFlow flow) {
+        return flow.requests().patterns(RequestCheck.Subject.FILE);
     }
 
     /** Adds the pages for a location that returns an error with a fixed body. */

@@ -123,14 +123,24 @@ final class NginxVariables {
         return values.size() == 1 ? values.get(0).text().constant() : null;
     }
 
-    /** Makes a value see the variables and the path as they are now, whenever it is used. */
+    /** Makes a value see the variables, the target and the root as they are now, whenever it is used. */
     static Deferred asOfNow(RequestFlow flow, Deferred value) {
         Bindings then = flow.bindings;
+        NginxScope scopeThen = flow.scope;
+        Directive droppedThen = flow.dropsQuery;
         return user -> {
             Bindings own = user.bindings;
+            NginxScope ownScope = user.scope;
+            Directive ownDrop = user.dropsQuery;
             user.bindings = then;
+            user.scope = scopeThen;
+            user.dropsQuery = droppedThen;
             List<Valued> values = value.apply(user);
-            values.forEach(each -> each.flow().bindings = own);
+            for (Valued each : values) {
+                each.flow().bindings = own;
+                each.flow().scope = ownScope;
+                each.flow().dropsQuery = ownDrop;
+            }
             return values;
         };
     }
@@ -145,6 +155,13 @@ final class NginxVariables {
         }
         if (value == null && name.equals("invalid_referer")) {
             value = Referers::lookUp;
+        }
+        if (value == null && name.equals("document_root")) {
+            Directive root = flow.scope.owner("root", "alias").find("root", "alias");
+            value = root == null
+                    ? null
+                    : user -> resolve(
+                            user, root.name().equals("root") ? root.arg(0).replaceFirst("/$", "") : root.arg(0));
         }
         if (nesting == MAX_NESTING || (value == null && assigned.contains(name))) {
             return List.of(new Valued(flow, nesting == MAX_NESTING ? NginxText.UNKNOWN : NginxText.EMPTY));

@@ -57,6 +57,19 @@ record ProxyTarget(Directive directive, String module, boolean secure, String au
         return authority.startsWith("unix:") ? "localhost" : authority.replaceFirst(secure ? ":443$" : ":80$", "");
     }
 
+    /** Replaces {@code $proxy_host} and {@code $proxy_port}. */
+    NginxText fillIn(NginxText text) {
+        String port = authority.matches(".*:[^]]+") ? authority.replaceFirst(".*:", "") : secure ? "443" : "80";
+        return text.parts().stream()
+                .map(NginxText::of)
+                .map(part -> switch (part.variable()) {
+                    case "proxy_host" -> NginxText.of(host());
+                    case "proxy_port" -> NginxText.of(authority.startsWith("unix:") ? "" : port);
+                    default -> part;
+                })
+                .reduce(NginxText.EMPTY, NginxText::plus);
+    }
+
     /** What the backend gets; null if that is the client's target, byte for byte. */
     @Nullable
     NginxUri sent(RequestFlow flow) {

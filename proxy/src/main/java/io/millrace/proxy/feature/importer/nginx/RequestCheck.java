@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One condition of a route's {@code match}.
  *
- * @param name of a header or query parameter; otherwise empty
+ * @param name of a header, a query parameter or a part of {@code raw}; otherwise empty
  * @param pattern for {@link Subject#SOURCE}, its values are address blocks
  */
 @NullMarked
@@ -22,7 +22,16 @@ record RequestCheck(Subject subject, String name, TextPattern pattern) {
         HEADER,
         /** Any one copy of a header. Nothing follows from it for the conditions that take the header to have one value. */
         HEADER_COPY,
-        QUERY
+        QUERY,
+        /** The whole target or query, as it was sent. */
+        RAW,
+        /** A file that exists, whose name is the pattern's value. */
+        FILE;
+
+        /** Whether a request that has one value cannot have another. */
+        boolean isExclusive() {
+            return this != SOURCE && this != FILE;
+        }
     }
 
     static RequestCheck of(Subject subject, TextPattern pattern) {
@@ -42,7 +51,7 @@ record RequestCheck(Subject subject, String name, TextPattern pattern) {
     }
 
     boolean excludes(RequestCheck other) {
-        return isAbout(other) && subject != Subject.SOURCE && pattern.excludes(other.pattern);
+        return isAbout(other) && subject.isExclusive() && pattern.excludes(other.pattern);
     }
 
     /** Whether one {@code match} can hold both. */
@@ -61,11 +70,12 @@ record RequestCheck(Subject subject, String name, TextPattern pattern) {
             case METHOD -> match.put("method", values);
             case SOURCE -> match.put("source", values);
             case PATH -> writePath(match);
-            case HEADER, HEADER_COPY, QUERY -> {
+            case FILE -> match.put("file-exists", values);
+            case HEADER, HEADER_COPY, QUERY, RAW -> {
                 String key =
                         pattern.kind() == Kind.REGEX ? "regex" : pattern.kind() == Kind.PREFIX ? "prefix" : "equals";
                 Mapping condition = Mapping.of(key, values).put("ignore-case", pattern.ignoreCase() ? true : null);
-                match.child(subject == Subject.QUERY ? "query" : "headers")
+                match.child(subject == Subject.QUERY ? "query" : subject == Subject.RAW ? "raw" : "headers")
                         .put(name, pattern.isFinite() ? values : condition);
             }
         }

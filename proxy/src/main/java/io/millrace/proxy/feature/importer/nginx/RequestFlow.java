@@ -154,6 +154,7 @@ final class RequestFlow {
         RequestFlow probe = probe("");
         probe.scope = scope;
         probe.bindings = bindings;
+        probe.dropsQuery = dropsQuery;
         return probe;
     }
 
@@ -289,8 +290,7 @@ final class RequestFlow {
                 .filter(given -> given.isAbout(check) && given.pattern().isFinite())
                 .map(RequestCheck::pattern)
                 .toList();
-        return (check.subject() != RequestCheck.Subject.SOURCE
-                        && listed.stream().anyMatch(check.pattern()::excludes))
+        return (check.subject().isExclusive() && listed.stream().anyMatch(check.pattern()::excludes))
                 || knows(fact -> fact.holds() ? fact.check().excludes(check) : check.implies(fact.check()));
     }
 

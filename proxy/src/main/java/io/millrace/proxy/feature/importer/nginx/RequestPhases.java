@@ -231,14 +231,28 @@ final class RequestPhases {
                                 + " line, or move proxy_pass to a named location");
                 return;
             }
-            boolean isStatus = last.matches("=[2-5][0-9][0-9]");
-            boolean isFound = FileSearch.add(context, each, tryFiles, paths, last.startsWith("@"));
-            if (isFound || isStatus) {
-                endFiles(each, tryFiles, isStatus ? Integer.parseInt(last.substring(1)) : 404, isFound);
-            } else {
-                redirect(each, tryFiles, Objects.requireNonNull(texts.get(last)));
-            }
+            FileTests.splitSearch(
+                    context,
+                    each,
+                    tryFiles,
+                    paths,
+                    (found, upToFile) -> {
+                        FileSearch.add(context, found, tryFiles, upToFile, false);
+                        endFiles(found, tryFiles, 404, true);
+                    },
+                    (missing, others) -> search(missing, tryFiles, others, Objects.requireNonNull(texts.get(last))));
         });
+    }
+
+    private void search(RequestFlow flow, Directive tryFiles, List<NginxText> paths, NginxText last) {
+        boolean isStatus = last.start().matches("=[2-5][0-9][0-9]");
+        boolean isFound =
+                FileSearch.add(context, flow, tryFiles, paths, last.start().startsWith("@"));
+        if (isFound || isStatus) {
+            endFiles(flow, tryFiles, isStatus ? Integer.parseInt(last.start().substring(1)) : 404, isFound);
+        } else {
+            redirect(flow, tryFiles, last);
+        }
     }
 
     private void endFiles(RequestFlow flow, Directive directive, int status, boolean isFound) {

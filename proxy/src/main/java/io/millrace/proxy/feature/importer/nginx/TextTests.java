@@ -63,7 +63,31 @@ final class TextTests {
             "LOCK",
             "UNLOCK");
 
+    /** Stands for $request_uri in a test that needs none of its groups. No source can spell this name. */
+    private static final String RAW_TARGET = "raw target";
+
     private TextTests() {}
+
+    /** The text that an {@code if} or a {@code map} tests. A route can take groups only from the decoded path. */
+    static NginxText subject(RequestFlow flow, NginxText text, Directive block) {
+        if (text.variable().equals("args")
+                && (flow.dropsQuery != null || !flow.bindings.query().parts().isEmpty())) {
+            // A route sees only the client's query. A map or another variable may hold it from before the change.
+            boolean isCurrent = block.name().equals("if")
+                    && NginxConditions.words(block).get(0).matches("\\$(?:args|query_string)");
+            return isCurrent && flow.dropsQuery != null ? flow.bindings.query() : NginxText.UNKNOWN;
+        }
+        return text.equals(NginxUri.REQUEST_URI) && !block.children().isEmpty() && !usesGroups(block)
+                ? NginxText.of(new NginxText.Variable(RAW_TARGET))
+                : text;
+    }
+
+    private static boolean usesGroups(Directive directive) {
+        return directive.args().stream().anyMatch(arg -> arg.matches("(?s).*(?:\\$\\{?[1-9]|\\(\\?P?<\\w).*"))
+                || directive.children().stream()
+                        .filter(each -> !each.name().equals("rewrite"))
+                        .anyMatch(TextTests::usesGroups);
+    }
 
     /** Splits a flow by whether the text has all of {@code must} and none of {@code mustNot}. */
     static Split split(RequestFlow flow, NginxText text, List<TextPattern> must, List<TextPattern> mustNot) {
@@ -265,6 +289,8 @@ final class TextTests {
         }
         return switch (variable) {
             case "request_method" -> onMethod(pattern);
+            case "args" -> Translated.of(Subject.RAW, "query", pattern);
+            case RAW_TARGET -> Translated.of(Subject.RAW, "target", pattern);
             case "request_uri" ->
                 pattern.values().stream()
                                 .anyMatch(value -> value.matches(

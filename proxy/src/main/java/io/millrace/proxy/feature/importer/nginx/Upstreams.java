@@ -139,7 +139,10 @@ final class Upstreams {
         return address == null ? null : Mapping.of("endpoints", List.of(address));
     }
 
-    private @Nullable String address(Directive directive, String address, int defaultPort) {
+    private @Nullable String address(Directive directive, String written, int defaultPort) {
+        // Linux takes the unspecified address for loopback when it connects.
+        String address =
+                written.replaceFirst("^0\\.0\\.0\\.0(?=:|$)", "127.0.0.1").replace("[::]", "[::1]");
         if (address.matches("unix:/[!-~]{1,105}|(?:" + HOST + "):(?:[1-9][0-9]{0,4}|\\$\\{\\w+})")) {
             return address.replaceAll("/+", "/");
         }

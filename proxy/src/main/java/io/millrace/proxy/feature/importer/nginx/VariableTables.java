@@ -31,7 +31,8 @@ final class VariableTables {
         }
         List<Valued> values = new ArrayList<>();
         for (Valued source : variables.resolve(flow, table.arg(0))) {
-            NginxConditions.noteInexactTest(source.flow(), source.text(), table);
+            NginxText subject = TextTests.subject(source.flow(), source.text(), table);
+            NginxConditions.noteInexactTest(source.flow(), subject, table);
             List<RequestFlow> rest = List.of(source.flow());
             for (Row row : rows(table)) {
                 Split split = new Split();
@@ -41,11 +42,11 @@ final class VariableTables {
                     if (pattern == null) {
                         split.unknown().add(each);
                     } else {
-                        split.add(TextTests.split(each, source.text(), pattern, table));
+                        split.add(TextTests.split(each, subject, pattern, table));
                     }
                 }
                 for (RequestFlow each : split.yes()) {
-                    TextTests.capture(each, source.text(), Objects.requireNonNull(pattern));
+                    TextTests.capture(each, subject, Objects.requireNonNull(pattern));
                     values.addAll(variables.resolve(each, row.value()));
                 }
                 split.unknown().forEach(each -> values.add(new Valued(each, NginxText.UNKNOWN)));
@@ -134,9 +135,17 @@ final class VariableTables {
         // The last entry for a block replaces the earlier ones.
         Collections.reverse(entries);
         entries.sort(Comparator.comparingInt(entry -> -entry.getKey().prefixBits()));
+        // No address reaches the default if both families have an entry for all of theirs.
+        boolean coversAll = entries.stream()
+                        .map(Map.Entry::getKey)
+                        .filter(block -> block.prefixBits() == 0)
+                        .distinct()
+                        .count()
+                == 2;
+        String otherwise = coversAll ? entries.get(entries.size() - 1).getValue() : defaultValue(geo);
         List<Valued> values = new ArrayList<>();
         AddressRules.split(
-                flow, entries, defaultValue(geo), (each, value) -> values.add(new Valued(each, NginxText.of(value))));
+                flow, entries, otherwise, (each, value) -> values.add(new Valued(each, NginxText.of(value))));
         return values;
     }
 }

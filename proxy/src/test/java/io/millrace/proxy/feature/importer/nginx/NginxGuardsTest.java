@@ -36,9 +36,10 @@ class NginxGuardsTest {
             if | location / { if ($http_x_key != k) { return 403; } APP }
             if | location / { if ($http_x_key = k) { APP break; } return 403; }
             if | location / { if ($cookie_key != k) { return 302 /login; } APP }
-            if | location / { if ($request_uri = /open) { APP break; } return 403; }
+            if | location / { if ($request_uri ~ ^/(?<a>open)) { APP break; } return 403; }
             if | underscores_in_headers on; location / { if ($http_x_debug) { return 403; } APP }
-            if | location / { if (-f /down) { return 503; } APP }
+            if | location /a { rewrite ^ /b?admin last; } location /b { if ($args ~ admin) { return 403; } APP }
+            if | location / { if (-f down) { return 503; } APP }
             map | map $http_key $k { k ""; default $remote_addr; } limit_req_zone $k zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
             limit_req_zone | limit_req_zone $uri zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
             limit_req_zone | limit_req_zone $host zone=z:1m rate=1r/s sync;
@@ -62,8 +63,8 @@ class NginxGuardsTest {
             merge_slashes | merge_slashes off; location /open { APP } location / { deny all; }
             types | location / { root /srv; types { } try_files $uri @a; } location @a { APP }
             types | location / { APP } location /f/ { internal; root /srv; types { } }
-            try_files | location = / { root /srv; try_files /down.html $uri @a; } location @a { APP }
-            try_files | location / { root /srv; try_files /down.html $uri =404; }
+            try_files | location = / { root html; try_files /down.html $uri @a; } location @a { APP }
+            try_files | location / { root html; try_files /down.html $uri =404; }
             add_header | location / { add_header Content-Security-Policy $msec; APP }
             add_header | location / { root /srv; add_header Cache-Control private; try_files $uri @a; } location @a { APP }
             more_clear_headers | location / { more_clear_headers -s 500 X-Trace; APP }
@@ -157,6 +158,9 @@ class NginxGuardsTest {
             curves: [P-384]                        | HTTPS ssl_ecdh_curve secp384r1;
             status: 301 | if ($arg_page) { return 301 /new; } location / { APP } location /a { deny all; }
             stale-if-error: 0s | location / { proxy_cache c; proxy_cache_use_stale updating; APP }
+            bypass: [{raw: {target: {regex: /cart  | location / { proxy_cache c; proxy_no_cache $s; if ($request_uri ~ /cart) { set $s 1; } APP }
+            file-exists: /security/down            | if (-f /security/down) { rewrite ^ /down redirect; }
+            file-exists: /srv/down                 | root /srv/; location / { if (-f $document_root/down) { return 503; } APP }
             query: {fresh | location / { proxy_cache c; proxy_cache_bypass $arg_fresh; APP }
             """)
     void aGuardIsTranslated(String expected, String source) throws Exception {
@@ -168,7 +172,7 @@ class NginxGuardsTest {
             proxy_cache c; proxy_no_cache 1;
             proxy_cache c; proxy_no_cache $upstream_http_x_personal;
             proxy_cache c; proxy_no_cache $arg_token;
-            proxy_cache c; proxy_no_cache $skip; if ($request_uri ~ /cart) { set $skip 1; }
+            proxy_cache c; proxy_no_cache $skip; if ($request_uri ~ /(?<a>cart)) { set $skip 1; }
             proxy_cache c; proxy_cache_key $uri$who; set $who $remote_addr;
             proxy_cache c; proxy_cache_key $uri$geoip_country_code;
             proxy_cache c; proxy_ignore_headers cache-control;

@@ -106,6 +106,8 @@ class NginxImportTest {
             location / { proxy_pass http://a; } location /f/ { internal; root /nowhere; }    | optional: true
             location / { proxy_pass http://a; gzip on; gzip_types text/css; }                | types: [text/html, text/css]
             location ~ ^/b { if ($request_uri ~ ^/b(/.*)) { proxy_pass http://a$1; } }       | regex: ^/b
+            location / { proxy_pass http://0.0.0.0:81; }                                     | 127.0.0.1:81
+            upstream a { server [::]:81; } location / { proxy_pass http://a; }               | [::1]:81
             location = /a/b { return 302 web/; }                                             | location: /a/web/
             limit_req_zone $http_key zone=z:1m rate=5r/s; location / { limit_req zone=z burst=9 nodelay; proxy_pass http://a; } | rate: 5/s, burst: 10
             geo $in { default 0; 10.0.0.0/8 1; } location / { if ($in = 0) { return 444; } proxy_pass http://a; } | source: 10.0.0.0/8
@@ -125,8 +127,8 @@ class NginxImportTest {
             location / { proxy_pass http://a; access_by_lua_block { deny() } }               | access_by_lua_block
             location / { proxy_pass http://a; mystery hunter2; }                             | mystery
             location / { proxy_pass http://$host; }                                          | proxy_pass
-            location / { proxy_pass http://a; if ($args ~ hunter2) { return 403; } }         | if
-            location / { proxy_pass http://a; if ($request_uri ~ hunter2) { return 403; } }  | if
+            location / { proxy_pass http://a; if ($msec ~ hunter2) { return 403; } }         | if
+            location / { proxy_pass http://a; if ($request_uri ~ (hunter2)) { set $a $1; return 403; } }  | if
             location / { proxy_pass http://a; if ($http_x) { deny all; } }                        | deny
             location / { proxy_pass http://a; allow office.test; deny all; }                 | allow
             location / { proxy_pass http://a; include /nowhere/guard.conf; }                 | include
@@ -136,11 +138,11 @@ class NginxImportTest {
             server { listen unix:/run/a.sock; allow 127.0.0.1; deny all; }                   | listen
             location / { set_real_ip_from 10.0.0.1; deny 192.0.2.1; }                        | set_real_ip_from
             set_real_ip_from lb.test; real_ip_header X-Forwarded-For; server { deny ::1; }   | set_real_ip_from
-            location / { if ($request_uri ~ ^/.*hunter2) { return 403; } }                   | if
-            map $request_uri $bad { ~hunter2 1; } location / { if ($bad) { return 403; } }   | map
-            location / { if ($request_uri ~ a) { set $bad 1; } if ($bad) { return 403; } }   | if
+            location / { if ($request_uri ~ ^/(?<a>.*)hunter2) { return 403; } }                   | if
+            map $request_uri $bad { ~(?<a>hunter2) 1; } location / { if ($bad) { return 403; } }   | map
+            location / { if ($request_uri ~ (?<a>a)) { set $bad 1; } if ($bad) { return 403; } }   | if
             location / { if ($request_method ~ ^P.+) { return 405; } }                       | if
-            location / { if (-f /closed) { return 404; } }                                   | if
+            location / { if (-f /closed/$host) { return 404; } }                                   | if
             satisfy any; allow unix:; auth_basic a; auth_basic_user_file u; location / { }   | allow
             set $r off; satisfy any; deny all; auth_basic $r; auth_basic_user_file u;        | auth_basic
             auth_request /a; location = /a { proxy_pass http://a; proxy_set_header Role ""; } | proxy_set_header

@@ -426,7 +426,7 @@ class NginxSitesIT {
         return new Socket(InetAddress.getByName(address), PeerComparison.PORT);
     }
 
-    private static void files(Path directory, String... names) throws IOException {
+    static void files(Path directory, String... names) throws IOException {
         for (String name : names) {
             Files.createDirectories(directory.resolve(name).getParent());
             Files.writeString(directory.resolve(name), name);
