@@ -10,6 +10,10 @@
   <dirname property="lint.root" file="${lint.config}"/>
   <basename property="lint.module" file="${project.build.directory}/.."/>
   <property name="lint.output" value="${project.build.directory}/lint"/>
+  <!-- The example plug-in is no module. It is checked with the proxy, whose class paths have all that it needs. -->
+  <condition property="lint.example" value="examples/plugin" else="${lint.module}">
+    <equals arg1="${lint.module}" arg2="proxy"/>
+  </condition>
 
   <macrodef name="error-prone">
     <attribute name="sources"/>
@@ -17,7 +21,8 @@
     <attribute name="nullaway"/>
     <sequential>
       <truncate file="${lint.output}/@{sources}-findings.txt"/>
-      <javac srcdir="${lint.root}" sourcepath="" includes="${lint.module}/src/@{sources}/java/**/*.java"
+      <javac srcdir="${lint.root}" sourcepath=""
+             includes="${lint.module}/src/@{sources}/java/**/*.java,${lint.example}/src/@{sources}/java/**/*.java"
              excludesfile="${lint.config}/released-sources.txt" destdir="${lint.output}" classpathref="@{classpathref}"
              release="${maven.compiler.release}" encoding="UTF-8" fork="true" includeantruntime="false" createmissingpackageinfoclass="false"
              failonerror="false" errorproperty="lint.@{sources}.failed">

@@ -57,6 +57,11 @@
         <include>examples/*.json</include>
         <include>examples/errors/*</include>
         <include>examples/kubernetes/*</include>
+        <include>examples/plugin/README.md</include>
+        <include>examples/plugin/millrace.yaml</include>
+        <include>examples/plugin/pom.xml</include>
+        <include>examples/plugin/inventory/*</include>
+        <include>examples/plugin/src/**</include>
         <include>examples/site/assets/*</include>
         <include>examples/two-tiers/*.yaml</include>
         <include>examples/two-tiers/*.conf</include>
