@@ -550,6 +550,8 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>${javadoc-plugin.version}</version>
             <configuration>
+              <!-- The modules have no web site to link to. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
               <doclint>reference</doclint>
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>

@@ -214,6 +214,11 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
+      <!-- Managed versions do not reach a program that embeds Millrace, which would get acme4j's older one. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <!-- Makes the system calls for large pipes and priorities on Java 17. The last one, so that Java opens it only then. -->
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
@@ -400,6 +405,9 @@
               <classpathPrefix>lib/</classpathPrefix>
               <useUniqueVersions>false</useUniqueVersions>
             </manifest>
+            <manifestEntries>
+              <Automatic-Module-Name>millrace.proxy</Automatic-Module-Name>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>
@@ -496,6 +504,23 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>library-jars</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- The embedding API. The other packages are internal. -->
+              <sourceFileIncludes>
+                <sourceFileInclude>io/millrace/proxy/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- The tarball and the Debian package. -Dpackages.skip leaves them out. -->
       <id>build-packages</id>
