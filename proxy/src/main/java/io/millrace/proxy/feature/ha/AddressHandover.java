@@ -106,7 +106,9 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
 
     private boolean holdsAddress(HaConfig.Vrrp vrrp) {
         try {
-            NetworkInterface device = NetworkInterface.getByName(vrrp.addressInterface());
+            NetworkInterface device = vrrp.options().stream().anyMatch(line -> line.startsWith("use_vmac"))
+                    ? NetworkInterface.getByInetAddress(vrrp.addresses().get(0).ip())
+                    : NetworkInterface.getByName(vrrp.addressInterface());
             return device != null && device.inetAddresses().anyMatch(ha()::isVirtual);
         } catch (SocketException e) {
             LOG.warn("cannot list the addresses of {}: {}", vrrp.addressInterface(), e.getMessage());

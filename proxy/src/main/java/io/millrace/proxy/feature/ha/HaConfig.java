@@ -26,8 +26,10 @@ public record HaConfig(
     /** A command that stays one quoted word in Keepalived's file. */
     public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
 
-    /** A route or rule that stays one line, which Keepalived does not take for an include or a condition. */
-    public static final String ROUTE_FORM = "(?!include)(?=.* )[\\w:][\\w ./:-]{0,255}";
+    /** The settings that are copied to Keepalived's file. Each stays one line, and is no include or condition. */
+    public static final String OPTION_FORM = "no_accept|check_unicast_src|dont_track_primary|vmac_xmit_base"
+            + "|use_vmac( [\\w.-]{1,15})?|preempt_delay [0-9]{1,3}"
+            + "|(track_interface|(virtual|static)_(routes|rules)|static_ipaddress) (?!include)[\\w:][\\w ./:-]{0,255}";
 
     /** For a file without an {@code ha} section. */
     public static final HaConfig NONE = new HaConfig(List.of(), List.of(), null, List.of());
@@ -57,7 +59,7 @@ public record HaConfig(
      * One VRRP instance.
      *
      * @param peers the other nodes' addresses for unicast; empty for multicast
-     * @param options further lines of its block in keepalived.conf
+     * @param options further settings in keepalived.conf. An entry of a list follows the list's keyword
      */
     public record Vrrp(
             String interfaceName,

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Generates a complete keepalived.conf in which only a ready node holds the virtual addresses. */
@@ -39,7 +40,25 @@ public final class KeepalivedFile {
         }
         groups.forEach(
                 (name, members) -> file.append("\nvrrp_sync_group " + name + " {\n" + block("group", members) + "}\n"));
-        return file.toString();
+        Stream<String> statics =
+                instances.stream().flatMap(vrrp -> vrrp.options().stream()).filter(line -> line.startsWith("static_"));
+        return file + options(statics).indent(-4);
+    }
+
+    /** The entries of each list go into one block. */
+    private static String options(Stream<String> options) {
+        StringBuilder text = new StringBuilder();
+        Map<String, List<String>> lists = new TreeMap<>();
+        options.distinct().forEach(line -> {
+            if (line.matches("(track|virtual|static)_.*")) {
+                String[] parts = line.split(" ", 2);
+                lists.computeIfAbsent(parts[0], first -> new ArrayList<>()).add(parts[1]);
+            } else {
+                text.append(line.indent(4));
+            }
+        });
+        lists.forEach((keyword, entries) -> text.append(block(keyword, entries)));
+        return text.toString();
     }
 
     private static String preamble(AdminConfig admin) {
@@ -113,7 +132,7 @@ public final class KeepalivedFile {
                 seconds(vrrp.interval()),
                 vrrp.preempt() ? "" : "    nopreempt\n",
                 authentication(vrrp),
-                vrrp.options().stream().map(line -> "    " + line + "\n").collect(Collectors.joining()),
+                options(vrrp.options().stream().filter(line -> !line.startsWith("static_"))),
                 block("unicast_peer", vrrp.peers().stream().map(IpLiteral::text).toList()),
                 block("virtual_ipaddress", advertised),
                 block("virtual_ipaddress_excluded", following));

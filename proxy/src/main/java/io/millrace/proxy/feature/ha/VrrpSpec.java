@@ -71,8 +71,7 @@ final class VrrpSpec {
             Key.optional("sync-group", Scalars.name("a group"), "none", "Instances with the same group move together");
     private static final Key<InetAddress> SOURCE = Key.optional(
             "source", MachineTypes.IP, "the interface's primary address", "Source address of advertisements");
-    private static final Key<Boolean> ACCEPT = Key.withDefault(
-            "accept", Scalars.bool(), "true", "With false, Keepalived's firewall rules drop packets to the addresses");
+
     private static final ScalarType<String> COMMAND = Scalars.text(
             "a program's absolute path and its arguments, without quotes, $ or braces",
             512,
@@ -95,15 +94,21 @@ final class VrrpSpec {
             "none",
             "Programs that Keepalived runs when the instance changes its state");
 
-    private static final ValueType<List<Located<String>>> LINES = ListType.of(
-            "lines",
-            Scalars.text("words and addresses in Keepalived's syntax", 256, HaConfig.ROUTE_FORM, text -> text),
-            0,
-            MAX_ITEMS);
-    private static final Key<List<Located<String>>> ROUTES = Key.optional(
-            "routes", LINES, "none", "Routes that move with the addresses, such as 10.1.0.0/16 via 192.0.2.1");
-    private static final Key<List<Located<String>>> RULES = Key.optional(
-            "rules", LINES, "none", "Routing rules that move with the addresses, such as from 192.0.2.10 table 7");
+    private static final Key<List<Located<String>>> OPTIONS = Key.optional(
+            "options",
+            ListType.of(
+                    "lines",
+                    Scalars.text(
+                            "no_accept, check_unicast_src, dont_track_primary, use_vmac, vmac_xmit_base, preempt_delay,"
+                                    + " track_interface, virtual_routes, virtual_rules, static_routes, static_rules or"
+                                    + " static_ipaddress, with its words and addresses",
+                            300,
+                            HaConfig.OPTION_FORM,
+                            text -> text),
+                    0,
+                    MAX_ITEMS),
+            "none",
+            "Settings in Keepalived's syntax, such as use_vmac or virtual_routes 10.1.0.0/16 via 192.0.2.1");
 
     private final Key<List<Located<VirtualAddress>>> addresses;
     final Key<List<Located<Values>>> key;
@@ -123,9 +128,7 @@ final class VrrpSpec {
                 addresses,
                 ADDRESS_INTERFACE,
                 SYNC_GROUP,
-                ACCEPT,
-                ROUTES,
-                RULES,
+                OPTIONS,
                 NOTIFY));
         key = Key.optional(
                 "vrrp", new SectionOrList(instance, MAX_ITEMS), "none", "Active and standby nodes with Keepalived");
@@ -150,20 +153,10 @@ final class VrrpSpec {
     }
 
     private static List<String> options(Values vrrp) {
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(HaSpec.values(vrrp.items(OPTIONS)));
         if (vrrp.says(SOURCE)) {
             lines.add(
                     (vrrp.items(PEERS).isEmpty() ? "mcast" : "unicast") + "_src_ip " + IpLiteral.text(vrrp.of(SOURCE)));
-        }
-        if (!vrrp.of(ACCEPT)) {
-            lines.add("no_accept");
-        }
-        for (Key<List<Located<String>>> list : List.of(ROUTES, RULES)) {
-            if (!vrrp.items(list).isEmpty()) {
-                lines.add("virtual_" + list.name() + " {");
-                vrrp.items(list).forEach(line -> lines.add("    " + line.value()));
-                lines.add("}");
-            }
         }
         Values notify = Objects.requireNonNullElse(vrrp.of(NOTIFY), Values.NONE);
         for (Key<String> script : SCRIPTS) {

@@ -79,8 +79,8 @@ class HaCommandTest {
             bird       | admin: {}                      | addresses: "2001:db8::10", BGP                                                        | no neighbor to announce
             bird       | admin: {}                      | addresses: 192.0.2.10, bgp: { local-as: 0, neighbors: { address: 10.0.0.1, as: 1 } }  | an AS number
             keepalived | admin: {} | addresses: 192.0.2.10, vrrp: { interface: a, router-id: 7, source: "2001:db8::1" } | wrong address family
-            keepalived | admin: {} | addresses: 192.0.2.10, vrrp: { interface: a, router-id: 7, routes: "include /a" } | words and addresses
-            keepalived | admin: {} | addresses: 192.0.2.10, vrrp: { interface: a, router-id: 7, rules: "a } b" } | words and addresses
+            keepalived | admin: {} | addresses: 192.0.2.10, vrrp: { interface: a, router-id: 7, options: "virtual_routes include /a" } | words and addresses
+            keepalived | admin: {} | addresses: 192.0.2.10, vrrp: { interface: a, router-id: 7, options: "virtual_rules a } b" } | words and addresses
             keepalived | admin: {} | addresses: [ 192.0.2.1, 192.0.2.2 ], vrrp: [ { interface: a, router-id: 7, addresses: 192.0.2.1 }, { interface: a, router-id: 7, addresses: 192.0.2.2 } ] | duplicate router-id
             keepalived | admin: {}                      | addresses: 192.0.2.10, track: wbe, VRRP                                               | unknown pool
             keepalived | admin: {}                      | addresses: 192.0.2.10, track: off, VRRP                                               | [] to track none
@@ -99,7 +99,9 @@ class HaCommandTest {
             strings = {
                 "addresses: [ 192.0.2.10/24 ], vrrp: { interface: one, router-id: 7 }",
                 "addresses: [ 192.0.2.10/24 ], vrrp: { interface: one, router-id: 7,"
-                        + " routes: 10.1.0.0/16 via 192.0.2.9 dev one, rules: from 192.0.2.10 table 7 priority 9 }",
+                        + " options: [ virtual_routes 10.1.0.0/16 via 192.0.2.9 dev one, track_interface two,"
+                        + " virtual_rules from 192.0.2.10 table 7 priority 9, use_vmac, vmac_xmit_base,"
+                        + " static_routes 10.2.0.0/16 dev one, static_ipaddress 192.0.2.3/24 dev one ] }",
                 "addresses: [ 192.0.2.10, \"2001:db8::10/64\" ], vrrp: { interface: one, router-id: 255, priority: 254,"
                         + " interval: 1s, preempt: true, peers: [ 192.0.2.2, 192.0.2.3 ] }",
                 "addresses: [ \"2001:db8::10/64\" ], vrrp: { interface: one, router-id: 1, interval: 10ms }",

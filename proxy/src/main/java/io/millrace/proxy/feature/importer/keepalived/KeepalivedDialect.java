@@ -27,7 +27,7 @@ public final class KeepalivedDialect implements Dialect {
             | lvs_(sync_daemon|timeouts|flush.*) | nftables.* | .*_rcv_bufs(_force)? | vmac_(addr_)?prefix | reload_.*
             | enable_(snmp_.*|traps|dbus|script_security) | snmp_socket | dbus_service_name | disable_local_igmp
             | checker_log_all_failures | log_unknown_vrids | fifo_write_vrrp_states_on_reload | data_use_instance
-            | linkbeat_use_polling""", Pattern.COMMENTS);
+            | linkbeat_use_polling | garp_.*""", Pattern.COMMENTS);
 
     @Override
     public List<Directive> parse(List<SourceFile> files, Translation out) throws ImportException {
@@ -79,8 +79,8 @@ public final class KeepalivedDialect implements Dialect {
                     group.differ("track_.*", out.root(), VrrpInstances.USES_READY);
                     group.differ("smtp_alert", out.root(), VrrpInstances.NO_MAIL);
                 }
-                case "static_ipaddress", "bfd_instance" -> out.refused(directive, VrrpInstances.COPY_BY_HAND);
-                case "static_routes", "static_rules" -> out.refusedGuard(directive, VrrpInstances.COPY_BY_HAND);
+                case "bfd_instance" -> out.refused(directive, VrrpInstances.COPY_BY_HAND);
+
                 default -> {}
             }
         }

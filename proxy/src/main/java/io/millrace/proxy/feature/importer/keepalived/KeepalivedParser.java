@@ -71,7 +71,13 @@ final class KeepalivedParser {
                     return directives;
                 }
                 if (first.is("}") || first.is("{")) {
-                    throw new ImportException(file, first.line(), "unexpected " + first.text());
+                    throw new ImportException(
+                            file,
+                            first.line(),
+                            "unexpected " + first.text()
+                                    + (file.text().contains("{{")
+                                            ? "; if the file is a template, import its result"
+                                            : ""));
                 }
                 List<String> args = new ArrayList<>();
                 while (!tokens.isEmpty()

@@ -22,6 +22,9 @@ final class VrrpInstances {
     static final String COPY_BY_HAND = "Millrace has no such key; add it to the output of `millrace ha keepalived`";
     static final String USES_READY = "replaced by Millrace's /ready, which gives the addresses up when it fails";
     static final String NO_MAIL = "no mail is sent; use Millrace's alarms";
+    private static final String COPIED = "check_unicast_src|dont_track_primary|use_vmac|vmac_xmit_base|preempt_delay"
+            + "|track_interface|(virtual|static)_(routes|rules)|static_ipaddress";
+
     private final Translation out;
     private final List<Directive> file;
     private final List<Mapping> instances = new ArrayList<>();
@@ -42,7 +45,10 @@ final class VrrpInstances {
             return;
         }
         protection(block, vrrp, own);
-        routes(instance, vrrp);
+        options(instance.children(), vrrp);
+        if (instances.isEmpty()) {
+            options(file, vrrp);
+        }
         scripts(instance, vrrp);
         syncGroup(instance, vrrp);
         out.needsAction(
@@ -80,8 +86,8 @@ final class VrrpInstances {
         if (mode != null && !mode.name().equals("accept")) {
             out.needsAction(
                     mode,
-                    vrrp.put("accept", false),
-                    "Keepalived still drops packets to the virtual addresses; to serve on them, delete accept: false");
+                    vrrp.append("options", "no_accept"),
+                    "Keepalived still drops packets to the virtual addresses; to serve on them, delete no_accept");
         }
         Directive authentication = block.last("authentication");
         if (authentication == null) {
@@ -108,18 +114,23 @@ final class VrrpInstances {
         out.needsAction(authentication, vrrp, "the password is not copied; write it into the file " + name);
     }
 
-    private void routes(Directive instance, Mapping vrrp) {
-        for (String key : List.of("routes", "rules")) {
-            for (Directive list : instance.children("virtual_" + key)) {
-                out.translated(list);
-                for (Directive entry : list.children()) {
-                    String line = String.join(" ", entry.args());
-                    if (line.matches(HaConfig.ROUTE_FORM)) {
-                        out.translated(entry);
-                        vrrp.append(key, line);
-                    } else {
-                        out.refusedGuard(entry, "only words and addresses are copied; correct it");
-                    }
+    private void options(List<Directive> settings, Mapping vrrp) {
+        for (Directive setting : settings) {
+            if (!setting.name().matches(COPIED)) {
+                continue;
+            }
+            out.translated(setting);
+            for (Directive entry : setting.hasBlock() ? setting.children() : List.of(setting)) {
+                String line = (entry.name() + " " + String.join(" ", entry.args())).strip();
+                if (!line.matches(HaConfig.OPTION_FORM)) {
+                    out.refusedGuard(entry, COPY_BY_HAND);
+                    continue;
+                }
+                out.translated(entry);
+                // These have no effect, and Keepalived's test of the file rejects them.
+                if (!line.equals("track_interface " + vrrp.get("interface"))
+                        && (vrrp.has("preempt") || !line.startsWith("preempt_delay"))) {
+                    vrrp.append("options", line);
                 }
             }
         }
@@ -205,13 +216,11 @@ final class VrrpInstances {
         Directive source = block.last("unicast_src_ip", "mcast_src_ip");
         vrrp.put("source", source == null ? null : source.arg(0));
         block.differ("track_(script|process|file|bfd)", vrrp, USES_READY);
-        block.differ("track_interface|dont_track_primary", vrrp, "only the VRRP interface and /ready are tracked");
 
-        block.differ("preempt_delay", vrrp, "a node preempts as soon as it is ready");
         block.differ("lvs_sync_daemon.*", vrrp, "connections are not replicated; `cluster` shares sticky sessions");
         block.differ("smtp_alert", vrrp, NO_MAIL);
-        block.refuseGuard("check_unicast_src", COPY_BY_HAND);
-        block.refuse("use_vmac|vmac_xmit_base|use_ipvlan", COPY_BY_HAND);
+
+        block.refuse("use_ipvlan", COPY_BY_HAND);
         return vrrp;
     }
 

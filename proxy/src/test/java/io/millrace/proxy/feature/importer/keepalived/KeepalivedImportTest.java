@@ -221,8 +221,10 @@ final class KeepalivedImportTest {
             global_defs { vrrp_check_unicast_src } ; debug ; vrrp_check_unicast_src
             global_defs { new_filter } ; debug ; new_filter
             vrrp_sync_group g { new_filter } ; debug ; new_filter
-            static_routes { blackhole 10.0.0.0/8 } ; debug ; static_routes
+            static_routes { blackhole $NET } ; debug ; static_routes
             virtual_server 192.0.2.10 53 {|protocol UDP|real_server 10.0.0.1 53 { uthreshold 5 }|} ; debug ; uthreshold
+            virtual_server 192.0.2.10 80 { real_server 10.0.0.1 80 { MISC_CHECK { misc_path a } } } ; debug ; absolute path
+            virtual_server 192.0.2.10 80 { real_server 10.0.0.1 80 { MISC_CHECK { misc_path /a|misc_dynamic } } } ; debug ; misc_dynamic
             '' ; @one no_accept ; not expanded
             '' ; notify_master "/bin/fw $1"  ; notify_master
             '' ; unicast_peer { 192.0.2.2 min_ttl 255 } ; TTL
@@ -232,6 +234,30 @@ final class KeepalivedImportTest {
         ImportResult result =
                 imported(top.replace('|', '\n') + "\n" + INSTANCE.formatted("web", 100, inInstance, "192.0.2.10"));
         assertThat(result.yaml()).containsPattern("(?s)unresolved-import:.*" + named + ".*\nadmin:");
+    }
+
+    @Test
+    void optionsReturnToTheirPlaces() throws Exception {
+        String options = "use_vmac\npreempt_delay 9\ntrack_interface {\neth0\neth1\neth2\n}\nmcast_src_ip 192.0.2.1";
+        String source = "static_routes { blackhole 10.0.0.0/8 }\n" + INSTANCE.formatted("a", 9, options, "192.0.2.10");
+        assertThat(generated(imported(source)))
+                .contains("    use_vmac\n", "preempt_delay 9", "mcast_src_ip 192.0.2.1")
+                .containsIgnoringWhitespaces("track_interface { eth1 eth2 }")
+                .endsWith("}\nstatic_routes {\n    blackhole 10.0.0.0/8\n}\n");
+        assertThat(generated(imported(source.replace("use_vmac", "nopreempt")))).doesNotContain("preempt_delay");
+    }
+
+    @Test
+    void aTemplateIsNamed() {
+        assertThatThrownBy(() -> imported(INSTANCE.formatted("a", 9, "", "{{VIP}}")))
+                .hasMessageContaining("template");
+    }
+
+    @Test
+    void anotherServicesScriptAndAMulticastGroupNeedAction() throws Exception {
+        assertThat(Imports.report(
+                        imported("global_defs { vrrp_mcast_group4 224.0.0.9 }\nvrrp_script s { script db }\n")))
+                .contains("standard multicast group", "see ha.track");
     }
 
     @Test
@@ -256,6 +282,7 @@ final class KeepalivedImportTest {
                     router_id one
                     vrrp_strict
                     vrrp_garp_interval 0
+                    garp_master_delay 3
                 }
                 vrrp_sync_group old { web }
                 vrrp_sync_group new { group { web } }
