@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param policies for all of its requests; http and https only
  * @param socketFile for the binds that are Unix sockets; never null
  * @param bandwidthGroup null for none
+ * @param connectionLimit null for none
  */
 public record ListenerConfig(
         String name,
@@ -53,7 +54,8 @@ public record ListenerConfig(
         SocketFileConfig socketFile,
         BandwidthGroupConfig bandwidthGroup,
         boolean http3,
-        boolean strictHost) {
+        boolean strictHost,
+        ConnectionLimitConfig connectionLimit) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
@@ -113,6 +115,7 @@ public record ListenerConfig(
                 SocketFileConfig.DEFAULT,
                 null,
                 false,
-                false);
+                false,
+                null);
     }
 }

@@ -21,6 +21,7 @@ import io.millrace.proxy.traffic.http.Tracing;
 import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.FlowLimits;
 import io.millrace.proxy.traffic.l4.udp.UdpSettings;
+import io.millrace.proxy.traffic.listener.ConnectionLimit;
 import io.millrace.proxy.traffic.listener.EntranceSettings;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
@@ -37,6 +38,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
         EntranceSettings entrance = new EntranceSettings(
                 ProxyHeaderRule.ofOrNull(listener.proxyProtocol()),
                 clientsOrNull(listener.access()),
+                listener.connectionLimit() == null ? null : new ConnectionLimit(listener.connectionLimit()),
                 tls.listeners().get(listener.name()),
                 namesOrNull(listener));
         if (listener.protocol().speaksHttp()) {

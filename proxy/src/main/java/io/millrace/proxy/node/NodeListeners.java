@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
@@ -207,7 +208,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                     commit(nextListeners, nextBindings);
                     Set<Listener> reduced = quicChange.commit(next);
                     if (!reduced.isEmpty()) {
-                        drain(connection -> connection.overQuic() && reduced.contains(connection.owner()));
+                        drain(connection -> connection.overQuic()
+                                && reduced.contains(connection.owner().listener()));
                     }
                 },
                 abort);
@@ -287,7 +289,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         });
         bindings = nextBindings;
         admission.onLimitsChanged();
-        drain(connection -> removed.contains(connection.owner()));
+        drain(connection -> removed.contains(connection.owner().listener()));
     }
 
     /** A group that keeps its name keeps its queues and counters. */

@@ -167,6 +167,21 @@ class MovedConnectionsIT {
     }
 
     @Test
+    void aMovedConnectionStillCountsForItsClient() throws Exception {
+        String text = start("""
+                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: p, connection-limit: { max: 1 } } ]
+                pools: [ { name: p, endpoints: [ "%s" ] } ]
+                """.formatted(backend(BackendScript.echo())));
+        RawClient client = echo(connect());
+        upgrade(text);
+        echo(client);
+        assertThat(RawClient.endingOf(address())).isNotNull();
+        client.close();
+        Await.until("closed", () -> node.admission().open() == 0);
+        echo(connect());
+    }
+
+    @Test
     void aRelayOutlivesSeveralUpgradesAndIsLoggedOnce() throws Exception {
         String log = accessLog("%{client}:%{client_port} %{pool} %{endpoint} %{bytes_in} %{bytes_out} %{ended}");
         String text = start(Setup.tcp(List.of(BEHIND_PROXY, log), List.of(), backend(BackendScript.echo())));

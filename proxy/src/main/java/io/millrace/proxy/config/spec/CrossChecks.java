@@ -48,6 +48,7 @@ public final class CrossChecks {
         AdminSpec.check(admin, reading);
         AccessLogSpec.check(listeners, reading);
         said(listeners, ListenerSpec.ACCESS).forEach(access -> AccessSpec.check(access, reading));
+        said(listeners, ConnectionLimitSpec.KEY).forEach(limit -> ConnectionLimitSpec.check(limit, reading));
         Values node = root.of(ConfigSpec.NODE);
         new PoolChecks(reading).check(pools, node == null ? null : node.of(NodeSpec.ZONE));
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);

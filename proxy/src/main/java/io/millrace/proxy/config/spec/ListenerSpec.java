@@ -100,8 +100,8 @@ public final class ListenerSpec {
             RouteSpec.PATH_FORM, TIMEOUTS, FORWARDED, UNDERSCORE_NAMES, STRICT_HOST, HTTP2, Http3Spec.KEY);
 
     /** What means nothing where there are no connections. */
-    static final List<Key<?>> CONNECTIONS_ONLY =
-            List.of(MAX_CONNECTIONS, WHEN_FULL, LIMITS, PROXY_PROTOCOL, TcpKeepaliveSpec.OF_LISTENER);
+    static final List<Key<?>> CONNECTIONS_ONLY = List.of(
+            MAX_CONNECTIONS, WHEN_FULL, ConnectionLimitSpec.KEY, LIMITS, PROXY_PROTOCOL, TcpKeepaliveSpec.OF_LISTENER);
 
     public static final Section SECTION = new Section(
             Section.join(
@@ -129,7 +129,8 @@ public final class ListenerSpec {
                             UDP,
                             UnixSocketSpec.SOCKET,
                             ACCESS_LOG,
-                            BandwidthGroupSpec.OF_LISTENER),
+                            BandwidthGroupSpec.OF_LISTENER,
+                            ConnectionLimitSpec.KEY),
                     FeatureSpec.Place.LISTENER,
                     List.of()),
             Map.of("allOf", rules()));
@@ -209,6 +210,7 @@ public final class ListenerSpec {
                 UnixSocketSpec.build(listener),
                 BandwidthGroupSpec.build(root, listener),
                 Http3Spec.enabled(listener),
-                listener.of(STRICT_HOST));
+                listener.of(STRICT_HOST),
+                ConnectionLimitSpec.build(listener));
     }
 }

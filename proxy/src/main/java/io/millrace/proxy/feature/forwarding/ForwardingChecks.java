@@ -33,7 +33,7 @@ final class ForwardingChecks {
 
     // Keys, separated by spaces, and why they cannot apply.
     private static final Map<String, String> OF_LISTENER = Map.of(
-            "max-connections when-full bandwidth-group udp.max-flows udp.max-flows-per-source",
+            "max-connections when-full connection-limit bandwidth-group udp.max-flows udp.max-flows-per-source",
             NO_LIMITS,
             "limits.buffer proxy-protocol tcp-keepalive",
             NO_SOCKETS,

@@ -5,6 +5,11 @@ public interface ConnectionOwner {
 
     String name();
 
+    /** The listener itself, if this owner stands in for it. */
+    default ConnectionOwner listener() {
+        return this;
+    }
+
     /** The connection is closed and carries nothing any more. Threading: the connection's worker; called once. */
     void onConnectionEnded(Worker worker, DownstreamConnection connection);
 }

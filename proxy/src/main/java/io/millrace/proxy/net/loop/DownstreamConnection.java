@@ -10,7 +10,7 @@ public abstract class DownstreamConnection implements MemoryHolder {
     DownstreamConnection previous;
     DownstreamConnection next;
 
-    private final ConnectionOwner owner;
+    private ConnectionOwner owner;
     protected final Worker worker;
     private final long begunNanos;
     private boolean ended;
@@ -28,6 +28,11 @@ public abstract class DownstreamConnection implements MemoryHolder {
 
     public final ConnectionOwner owner() {
         return owner;
+    }
+
+    /** Replaces the owner by one of the same listener. */
+    public final void owner(ConnectionOwner next) {
+        owner = next;
     }
 
     /** Begins with an accepted socket. Returns false when it cannot, as when the loop is about to end; nothing is left then. */

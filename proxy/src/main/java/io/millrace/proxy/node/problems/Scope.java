@@ -23,7 +23,13 @@ enum Scope {
             case "listener_full", "too_many_handshakes", "source_full", "evicted" -> LISTENER;
             case "auth_failed", "auth_overloaded", "file_error", "files_overloaded", "body_unreadable", "slow_policy" ->
                 ROUTE;
-            case "local_4xx", "local_5xx", "not_cached", "stopping", "rate_limited", "concurrency_limited" -> NONE;
+            case "local_4xx",
+                    "local_5xx",
+                    "not_cached",
+                    "stopping",
+                    "rate_limited",
+                    "concurrency_limited",
+                    "connection_limited" -> NONE;
             default ->
                 switch (cause.outcome()) {
                     case SERVED -> NONE;

@@ -19,6 +19,7 @@ public final class Admission {
     private final AtomicInteger flows = new AtomicInteger();
     private final AtomicInteger open = new AtomicInteger();
     private final PausedAcceptors paused = new PausedAcceptors();
+    private final ClientCounts clients = new ClientCounts();
     private final Object none = new Object();
     private volatile boolean awaited;
     private volatile int limit;
@@ -42,6 +43,10 @@ public final class Admission {
     /** Lets waiting clients in as far as the limits of a new configuration allow. */
     public void onLimitsChanged() {
         paused.wake();
+    }
+
+    ClientCounts clients() {
+        return clients;
     }
 
     PausedAcceptors paused() {

@@ -154,6 +154,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
 
     private void handOver() {
         ProtocolConnection protocol = protocols.newConnection(worker, socket, route);
+        protocol.owner(owner());
         over = true;
         worker.connections().remove(this);
         worker.connections().add(protocol);

@@ -10,13 +10,15 @@ import java.util.List;
  *
  * @param proxyHeader null where no header of a proxy in front is expected
  * @param clients who may connect; null for everybody
+ * @param limit on the connections of one client; null for none
  * @param tls null where TLS does not end here
  * @param names pools by the name of the server; null where a client's name does not decide
  */
-public record EntranceSettings(ProxyHeaderRule proxyHeader, Networks clients, ServerTls tls, ServerNames names) {
+public record EntranceSettings(
+        ProxyHeaderRule proxyHeader, Networks clients, ConnectionLimit limit, ServerTls tls, ServerNames names) {
 
     /** The protocol begins with the first byte. */
-    public static final EntranceSettings NONE = new EntranceSettings(null, null, null, null);
+    public static final EntranceSettings NONE = new EntranceSettings(null, null, null, null, null);
 
     /** The steps of one connection, in their order; empty where its protocol begins with the first byte. */
     List<Step> newSteps() {
@@ -29,6 +31,9 @@ public record EntranceSettings(ProxyHeaderRule proxyHeader, Networks clients, Se
         }
         if (clients != null) {
             steps.add(new AccessStep(clients));
+        }
+        if (limit != null) {
+            steps.add(limit);
         }
         if (tls != null) {
             steps.add(new TlsStep(tls, names));

@@ -258,6 +258,10 @@ public final class Listener implements ConnectionOwner {
         }
     }
 
+    ClientCounts clientCounts() {
+        return process.clients();
+    }
+
     boolean waitsWhenFull() {
         return settings().whenFull() == WhenFull.WAIT;
     }
@@ -290,7 +294,11 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Counts a connection from another process. No limit refuses it. */
-    public void adopt(Worker worker, DownstreamConnection connection) {
+    public void adopt(Worker worker, DownstreamConnection connection, Client client) {
+        ListenerSettings settings = settings();
+        if (settings != null && settings.entrance().limit() != null) {
+            settings.entrance().limit().adopt(this, connection, client);
+        }
         enter();
         worker.connections().addMoved(connection);
     }
@@ -304,8 +312,9 @@ public final class Listener implements ConnectionOwner {
                 new Http1Downstream(this, http, socket, httpCounters, httpSettings, from.ageNanos(), idle.served());
         socket.bound(settings().bufferBytes());
         if (socket.begin(false)) {
-            adopt(worker, connection);
-            connection.takeOver(Client.of(socket).restored(from.client()));
+            Client known = Client.of(socket).restored(from.client());
+            adopt(worker, connection, known);
+            connection.takeOver(known);
         }
     }
 

@@ -56,9 +56,16 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
         if (over) {
             return;
         }
+        // Only now is the address proven. A forged one must not use up another client's limit.
+        ConnectionLimit limit = listener.settings().entrance().limit();
+        if (limit != null && !limit.admit(listener, this, client)) {
+            refuse(EntranceFailure.CONNECTION_LIMITED, ConnectionLimit.REFUSAL);
+            return;
+        }
         try {
             Client known = client.secured(quic.handshake().facts());
             ProtocolConnection protocol = listener.newHttp3Connection(worker, quic);
+            protocol.owner(owner());
             leave();
             listener.accepted().increment();
             listener.tlsCounters().done().increment();

@@ -105,7 +105,7 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
             up.reset();
             return false;
         }
-        binding.listener().adopt(worker, this);
+        binding.listener().adopt(worker, this, client);
         count();
         relay.resume(Objects.requireNonNull(unbegun));
         unbegun = null;

@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.Http3Client.Call;
+import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.RevocationLists;
@@ -162,6 +163,22 @@ class Http3ListenerIT {
             detour.deaf = false;
 
             assertThat(call.reply().resetCode()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void countsTowardsTheConnectionLimit() throws Exception {
+        try (Http3Client first = site.start("connection-limit: { max: 1 }")) {
+            assertThat(first.get("/").status()).isEqualTo("200");
+            assertThat(RawClient.endingOf(site.node.web())).isNotNull();
+            try (Http3Client second = site.connect()) {
+                Await.until("closed", second::closed);
+            }
+            site.awaitMeter(2, FAILURES, "reason", "connection_limited");
+        }
+        Await.until("all closed", () -> site.node.node().admission().open() == 0);
+        try (Http3Client third = site.connect()) {
+            assertThat(third.get("/").status()).isEqualTo("200");
         }
     }
 

@@ -63,14 +63,18 @@ final class AccessPolicies {
         if (tracker == null && !fetch.startsWith("src")) {
             return Condition.FALSE;
         }
+        boolean ofConnections = rate.group(3).startsWith("conn") && (tracker == null || !tracker.perRequest());
+        // Before the track rule, the count lacks the connection that is being tested.
+        int uncounted = ofConnections && tracker == null ? 1 : 0;
+        if (uncounted > 0) {
+            tracker =
+                    new RuleState.Tracker(SampleExpression.parse("src"), model.table(rule.section(), argument), false);
+        }
         ProxySection owner = tracker == null ? null : tracker.table();
         String named = fetch.startsWith("sc_") ? argument.replaceFirst("[^,]*,?", "") : argument;
         Directive table = owner == null ? null : owner.last("stick-table");
         boolean concurrent = rate.group(3).equals("conn_cur");
-        if (rate.group(3).startsWith("conn") && (tracker == null || !tracker.perRequest())) {
-            throw new Untranslatable(
-                    "Millrace limits a client's requests, not its connections; write a rate-limit or concurrency-limit");
-        }
+
         Matcher period = Pattern.compile(concurrent ? "conn_cur" : rate.group(3) + "\\((\\w+)\\)")
                 .matcher(table == null ? "" : String.join(" ", table.args()));
         List<String> limit = patterns.values();
@@ -85,12 +89,14 @@ final class AccessPolicies {
         }
         SampleExpression key = tracker.key();
         String kind = key.converters().isEmpty() ? keyKind(key.fetch()) : null;
-        int allowed = Words.number(limit.get(1)) - (limit.get(0).equals("ge") ? 1 : 0);
+        int allowed = Words.number(limit.get(1)) - (limit.get(0).equals("ge") ? 1 : 0) + uncounted;
         if (kind == null || allowed < 1) {
             throw new Untranslatable(
                     "rate-limit counts by address, header, cookie or query parameter; write it by hand");
         }
-        if (concurrent) {
+        if (concurrent && ofConnections) {
+            return ConnectionLimits.above(owner, "max", String.valueOf(allowed), rule);
+        } else if (concurrent) {
             return Condition.of(Criterion.of(
                     Subject.OVER_CONCURRENCY,
                     owner.name(),
@@ -101,10 +107,13 @@ final class AccessPolicies {
             model.out()
                     .refusedGuard(
                             table,
-                            "each node would count alone; set up a cluster, and replace the rate-limit's group by scope: cluster");
+                            "each node would count alone; divide the limit, or give a rate-limit scope: cluster");
         }
         long millis = Math.max(1, Words.time(period.group(1)).toMillis());
         String time = millis % 1000 != 0 ? millis + "ms" : millis == 1000 ? "s" : millis / 1000 + "s";
+        if (ofConnections) {
+            return ConnectionLimits.above(owner, "rate", allowed + "/" + time, rule);
+        }
         List<String> values = List.of(allowed + "/" + time, kind, key.argument());
         if (!model.isOnlyRate(owner, values.get(0))) {
             throw new Untranslatable(

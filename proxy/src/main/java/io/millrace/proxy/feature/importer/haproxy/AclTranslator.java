@@ -243,7 +243,9 @@ final class AclTranslator {
                                         : patterns.onFlag(true));
             }
             default -> {
-                if (!bind.http()) {
+                if (fetch.matches(".*_conn_(cur|rate)")) {
+                    yield AccessPolicies.overRate(fetch, argument, patterns, state, rule, model);
+                } else if (!bind.http()) {
                     throw Untranslatable.keyword("sample fetch", fetch);
                 }
                 yield httpFetch(fetch, argument, patterns, state);

@@ -19,7 +19,7 @@ record Criterion(
 
     private static final int MAX_COMPARISONS = 100_000;
 
-    /** The last four are not part of a route's match; the rules that test them become policies. */
+    /** The last five are not part of a route's match; the rules that test them become policies. */
     enum Subject {
         HOST,
         PATH,
@@ -32,6 +32,7 @@ record Criterion(
         AUTHENTICATED,
         OVER_RATE,
         OVER_CONCURRENCY,
+        OVER_CONNECTIONS,
         STATUS
     }
 

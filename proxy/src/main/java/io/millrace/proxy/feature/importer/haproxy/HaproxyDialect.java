@@ -100,11 +100,19 @@ public final class HaproxyDialect implements Dialect {
         for (Directive line : section.children("nameserver")) {
             try {
                 HaproxyAddress address = model.withoutName(line, line.arg(1).replaceFirst("^udp[46]?@", ""));
-                if (address.isHostName() || address.isUnix() || address.text().contains("$")) {
+                if (address.host().matches("(kube-dns|coredns)\\.kube-system(\\..*)?")) {
+                    out.differs(line, "left out, because a pod's /etc/resolv.conf names this server");
+                    continue;
+                } else if (address.isHostName() || address.isUnix()) {
                     throw new Untranslatable("a name server needs an IP address; write it in dns.servers");
                 }
-                String server = address.withPort(address.port().isEmpty() ? 53 : address.portNumber())
+                String server = (address.port().startsWith("$") || address.needsNoPort()
+                                ? address
+                                : address.withPort(address.port().isEmpty() ? 53 : address.portNumber()))
                         .text();
+                if (server.contains("$")) {
+                    out.needsAction(line, "its variable has no value now; set it to an IP address for Millrace");
+                }
                 Mapping dns = out.root().child("dns");
                 if (!(dns.get("servers") instanceof List<?> known
                         && (known.contains(server) || known.size() == MAX_NAME_SERVERS))) {

@@ -46,10 +46,24 @@ final class HeaderRules {
 
     /** A response rule without its test of the header that it edits, where an edit alone has the same effect. */
     static ProxyRule withoutOwnTest(ProxyRule rule) {
+        List<String> terms = rule.terms();
+        for (String term : terms) {
+            ProxyRule alone = rule.when(List.of(term));
+            ProxyRule plain = withoutSoleTest(alone);
+            if (!plain.equals(alone)) {
+                return plain.when(
+                        terms.stream().filter(other -> !other.equals(term)).toList());
+            }
+        }
+        return withoutSoleTest(rule);
+    }
+
+    private static ProxyRule withoutSoleTest(ProxyRule rule) {
         String test = Words.lower(rule.soleTest()).replace(" shdr", " res.hdr").replace("res.fhdr", "res.hdr");
         String name = Pattern.quote("(" + Words.lower(rule.arg(0)) + ")");
         if (rule.action().matches("(set|add)-header")
-                && test.matches("unless res.hdr" + name + " -m found|if res.hdr_cnt" + name + " (eq )?0")) {
+                && test.matches("unless res.hdr" + name + " -m found|if res.hdr_cnt" + name
+                        + " (eq )?0|unless res.hdr_cnt" + name + " (gt 0|ge 1)")) {
             return rule.unconditional("default header", rule.args());
         }
         // A cookie that has the attribute already means the same with it twice.

@@ -148,7 +148,7 @@ final class KeywordOutcomes {
         return switch (line.name()) {
             case "filter spoe" -> "Millrace runs no agents; auth.forward can ask an HTTP service about each request";
             case "maxconnrate", "maxsessrate", "maxsslrate", "rate-limit" ->
-                "Millrace limits the rate of requests, not of connections; write a rate-limit with by: route";
+                "connection-limit counts each client alone; for all together, write a rate-limit with by: route";
             case "maxsslconn" -> "write max-connections on each TLS listener";
             case "option http-restrict-req-hdr-names" ->
                 value.equals("preserve")

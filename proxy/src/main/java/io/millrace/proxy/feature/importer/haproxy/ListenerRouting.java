@@ -20,6 +20,7 @@ final class ListenerRouting {
     private final PoolTranslator pools;
     private final Directive header;
     private final Mapping keys = new Mapping();
+    private final RuleState start = new RuleState();
 
     ListenerRouting(HaproxyModel model, BindContext bind, PoolTranslator pools) {
         this.model = model;
@@ -42,22 +43,23 @@ final class ListenerRouting {
         keys.put("protocol", bind.http() ? bind.scheme() : bind.tls() ? "tls" : "tcp");
         List<ProxyRule> connection = RuleOrder.connection(bind.frontend());
         List<ProxyRule> rules = new RuleOrder(model).frontend(bind.frontend(), bind.http());
+        new ConnectionLimits(model, bind).write(Condition.union(connection, rules), keys, start);
         RuleWalker walker = new RuleWalker(model, bind, pools);
         // The access list does the rejecting, but these rules also set variables and start counters.
         List<ProxyRule> admitted = Condition.union(
                 connection.stream().filter(rule -> !rule.denies()).toList(), rules);
         if (bind.http()) {
             admit(connection);
-            writeHttp(walker.routes(admitted, new RuleState()));
+            writeHttp(walker.routes(admitted, start.copy()));
         } else {
-            writeTcp(walker.routes(Condition.union(connection, rules), new RuleState()), connection, admitted);
+            writeTcp(walker.routes(Condition.union(connection, rules), start.copy()), connection, admitted);
         }
         return keys;
     }
 
     /** Turns the rules for new connections into the access list. */
     private void admit(List<ProxyRule> rules) {
-        RuleState accepted = new RuleState();
+        RuleState accepted = start.copy();
         accepted.action = Mapping.of("accepted", true);
         BindContext beforeHttp =
                 new BindContext(bind.frontend(), false, bind.tls(), bind.port(), bind.verified(), bind.addressless());
@@ -86,7 +88,7 @@ final class ListenerRouting {
                 model.out().differs(header, "clients that do not start with a TLS ClientHello are closed");
             }
             admit(connection);
-            writeRoutes(withoutRejections(new RuleWalker(model, bind, pools).routes(rules, new RuleState())));
+            writeRoutes(withoutRejections(new RuleWalker(model, bind, pools).routes(rules, start.copy())));
         } else {
             model.out().refusedGuard(header, "a tcp listener has one pool; give each backend its own address or port");
             keys.putAll(served.get(0));

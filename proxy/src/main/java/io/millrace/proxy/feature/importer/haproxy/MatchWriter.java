@@ -97,7 +97,7 @@ final class MatchWriter {
                 }
                 match.put("ignore-case", criterion.ignoreCase() ? true : null);
             }
-            case AUTHENTICATED, OVER_RATE, OVER_CONCURRENCY, STATUS ->
+            case AUTHENTICATED, OVER_RATE, OVER_CONCURRENCY, OVER_CONNECTIONS, STATUS ->
                 throw new IllegalArgumentException(criterion.subject().name());
         }
         return match;

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.feature.importer.core.Directive;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -23,6 +24,7 @@ record ProxyRule(
         List<String> condition,
         List<String> alsoAcl) {
 
+    private static final Pattern TERM = Pattern.compile("(?:! ?)*+(?:\\{ .*? }|\\S+)");
     private static final Pattern SOLE_ACL = Pattern.compile("(if|unless) (! ?)?(?:\\{ ([^{}]+) }|(\\S+))");
 
     static ProxyRule of(Directive line, ProxySection section) {
@@ -58,6 +60,21 @@ record ProxyRule(
                 ? sole.group(3)
                 : String.join(" ", Words.from(section.acl(sole.group(4)).get(0).args(), 1));
         return (sole.group(1).equals("if") == (sole.group(2) == null) ? "if " : "unless ") + words;
+    }
+
+    /** The ACLs of a condition that needs them all; none for any other condition, or if a word has a space. */
+    List<String> terms() {
+        boolean needsAll = condition.indexOf("if") == 0
+                && condition.stream().noneMatch(word -> word.matches("(?is)or|\\|\\||.*\\s.*"));
+        return TERM.matcher(needsAll ? String.join(" ", Words.from(condition, 1)) : "")
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    ProxyRule when(List<String> terms) {
+        List<String> words = List.of(("if " + String.join(" ", terms)).split(" ", -1));
+        return new ProxyRule(line, section, ruleSet, action, args, words, alsoAcl);
     }
 
     ProxyRule unconditional(String otherAction, List<String> otherArgs) {

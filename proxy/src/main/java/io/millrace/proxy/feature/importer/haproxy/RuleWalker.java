@@ -174,6 +174,10 @@ final class RuleWalker {
 
     /** The routes of the requests that pass a test of their password or rate, with a policy for those that fail it. */
     private List<DraftRoute> withPolicy(Criterion test, List<ProxyRule> rules, RuleState state, RequestSet part) {
+        if (test.subject() == Subject.OVER_CONNECTIONS) {
+            throw new Untranslatable(
+                    "a listener has one connection-limit, by address and with one list of exceptions; write it by hand");
+        }
         if (test.subject() == Subject.STATUS || state.action != null) {
             throw new Untranslatable("a route cannot combine this condition with others; split the rule");
         }

@@ -3,14 +3,12 @@ package io.millrace.proxy.feature.policy.ratelimit;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
-import io.millrace.proxy.config.schema.Quantities;
 import io.millrace.proxy.config.schema.Reading;
-import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
-import io.millrace.proxy.config.schema.Variables;
 import io.millrace.proxy.config.value.KeyOn;
+import io.millrace.proxy.config.value.Rate;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
@@ -25,33 +23,20 @@ import io.millrace.proxy.traffic.policy.PolicyType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** The keys of {@code rate-limit}. It is a feature too, because nodes exchange their counts in the background. */
 @NullMarked
 public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> implements Feature {
-    private static final int MAX_REQUESTS = 1_000_000_000;
-    private static final Duration MAX_PERIOD = Duration.ofDays(31);
+
     private static final Duration MAX_REFILL = Duration.ofDays(3650);
-    private static final String RATE_EXPECTED = "requests for each time, such as 100/s, 10/m, 1000/h or 20/10s";
 
-    /** The optional r is how nginx writes a rate. */
-    private static final Pattern RATE_FORM = Pattern.compile("([0-9_]+) ?r?/ ?([0-9.]*) ?([A-Za-z]+)");
-
-    private record Rate(int requests, Duration period) {}
-
-    private static final Key<Rate> RATE = Key.required(
-            "rate",
-            Scalars.text(RATE_EXPECTED, 32, RATE_FORM.pattern(), RateLimitSpec::rate)
-                    .expanding(Variables.Scope.ANYWHERE),
-            "Sustained request rate");
+    private static final Key<Rate> RATE = Key.required("rate", Rate.type("requests"), "Sustained request rate");
     private static final Key<Integer> BURST = Key.optional(
-            "burst", Scalars.whole(1, MAX_REQUESTS), "the number in rate", "Requests that may arrive at once");
+            "burst", Scalars.whole(1, Rate.MAX_COUNT), "the number in rate", "Requests that may arrive at once");
     private static final Key<Integer> DELAY_AFTER = Key.optional(
             "delay-after",
-            Scalars.whole(1, MAX_REQUESTS),
+            Scalars.whole(1, Rate.MAX_COUNT),
             "no delay",
             "Requests of a burst that pass at once. The rest of it waits, and passes at the rate");
     private static final Key<Integer> MAX_KEYS = Key.withDefault(
@@ -76,26 +61,15 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
         super(KEY, Phase.GUARD, Merge.ADD);
     }
 
-    private static Rate rate(String text) throws Refused {
-        Matcher parts = RATE_FORM.matcher(text);
-        if (!parts.matches()) {
-            throw new Refused("not a rate", RATE_EXPECTED);
-        }
-        String period = (parts.group(2).isEmpty() ? "1" : parts.group(2)) + parts.group(3);
-        long millis =
-                Scalars.inRange(Quantities.millis(period, RATE_EXPECTED), 1, MAX_PERIOD.toMillis(), RATE_EXPECTED);
-        return new Rate(Scalars.whole(parts.group(1), 1, MAX_REQUESTS, RATE_EXPECTED), Duration.ofMillis(millis));
-    }
-
     @Override
     public RateLimitConfig build(Values limit) {
         KeyOn<By> by = LimitKey.read(limit);
         Rate rate = limit.of(RATE);
-        int burst = Objects.requireNonNullElse(limit.of(BURST), rate.requests());
+        int burst = Objects.requireNonNullElse(limit.of(BURST), rate.count());
         return new RateLimitConfig(
                 by.on(),
                 by.name(),
-                rate.requests(),
+                rate.count(),
                 rate.period(),
                 burst,
                 limit.of(MAX_KEYS),
@@ -117,7 +91,7 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
         Integer burst = limit.value().of(BURST);
         if (rate != null
                 && burst != null
-                && rate.period().dividedBy(rate.requests()).multipliedBy(burst).compareTo(MAX_REFILL) > 0) {
+                && rate.period().dividedBy(rate.count()).multipliedBy(burst).compareTo(MAX_REFILL) > 0) {
             reading.refuse(
                     limit.value().located(BURST).spot(),
                     "burst too large (expected: at most what the rate allows in 10 years)");

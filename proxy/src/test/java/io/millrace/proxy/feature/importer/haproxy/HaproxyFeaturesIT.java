@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 import static io.millrace.proxy.feature.importer.SampleRequest.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.importer.Imports;
 import io.millrace.proxy.feature.importer.PeerComparison;
 import io.millrace.proxy.feature.importer.PeerProgram;
@@ -21,6 +22,8 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -218,6 +221,48 @@ final class HaproxyFeaturesIT {
                     assertThat(site.observe(get("/").to(8081))).containsEntry("status", "200");
                     assertThat(site.observe(get("/"))).containsEntry("status", "429");
                     assertThat(site.observe(get("/").from("127.0.0.2"))).containsEntry("status", "200");
+                });
+    }
+
+    @Test
+    void aClientGetsAsManyConnections(@TempDir Path directory) throws Exception {
+        for (String rules : List.of(
+                "TRACK|REJECT { sc0_conn_cur gt 2 }",
+                "REJECT { src_conn_cur ge 2 }|TRACK",
+                "TRACK|REJECT { src_conn_rate ge 3 }",
+                "mode tcp|REJECT { src_conn_rate gt 1 }|TRACK")) {
+            String source = "server a @A@|stick-table type ip size 1k store conn_cur,conn_rate(1h)"
+                    + "|tcp-request connection accept if { src 127.0.0.1 }|"
+                    + rules.replace("TRACK", "tcp-request connection track-sc0 src")
+                            .replace("REJECT", "tcp-request connection reject if");
+            onBoth(directory, source, site -> {
+                assertThat(servedAtOnce("127.0.0.2", 4)).as(rules).isEqualTo(2);
+                assertThat(servedAtOnce("127.0.0.3", 4)).as(rules).isEqualTo(2);
+                assertThat(servedAtOnce("127.0.0.1", 4)).as(rules).isEqualTo(4);
+            });
+        }
+    }
+
+    private static int servedAtOnce(String from, int most) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), PeerComparison.PORT, IpLiteral.parseOrNull(from), 0)) {
+            RawClient.over(socket).send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+            return most == 0 || socket.getInputStream().read() < 0 ? 0 : 1 + servedAtOnce(from, most - 1);
+        } catch (SocketException reset) {
+            return 0;
+        }
+    }
+
+    @Test
+    void aHeaderIsAddedOnlyWhereItIsMissing(@TempDir Path directory) throws Exception {
+        onBoth(
+                directory,
+                "server a @A@|acl has res.hdr_cnt(x-a) gt 0|http-response add-header X-A 1 if ! has { status 200 }",
+                site -> {
+                    assertThat(site.observe(get("/"))).containsEntry("response x-a", "1");
+                    assertThat(site.observe(wanting("/", "X-A: 2"))).containsEntry("response x-a", "2");
+                    assertThat(site.observe(get("/").withHeader("Want-Status: 404")))
+                            .doesNotContainKey("response x-a");
                 });
     }
 

@@ -35,6 +35,21 @@ final class HaproxyGuardsTest {
             http-request deny if { hdr_len(x-k) 3 } ; ^.{3}$
             server b 10.0.0.2:80 weight 20% ; weight: 20
             http-request return content-type text/plain lf-string at%[date] ; at%{time}
+            @CONN|@COUNT|@REJECT { sc0_conn_cur gt 3 } or { src_conn_rate ge 5 } ; connection-limit: {max: 3 group: web rate: 4/9s}
+            @CONN|@REJECT { src_conn_cur ge 3 }|@COUNT ; connection-limit: {max: 3 group: web}
+            @CONN|@TRACK src|@COUNT|http-request deny if { sc0_conn_cur ge 3 } ; connection-limit: {max: 2 group: web}
+            mode tcp|@CONN|tcp-request content track-sc0 src|tcp-request content reject if { sc0_conn_cur gt 3 } ; connection-limit: {max: 3
+            @CONN|@COUNT if !{ src 10.0.0.7 }|@REJECT { sc0_conn_cur gt 3 } !{ src 10.0.0.8 } ; except: [10.0.0.7 10.0.0.8]
+            @CONN|@COUNT|@REJECT { sc0_conn_cur gt 3 } or { src 10.0.0.8 } ; deny: [10.0.0.8]
+            acl has res.hdr_cnt(a) gt 0|http-response add-header A 1 if ! has { status 200 } ; status: '200' default: {A: '1'}
+            acl has res.hdr(Set-Cookie),lower -m sub secure|rspirep ^(set-cookie:.*) \\1\\x3bSecure if !has !{ ssl_fc } ; name: set-cookie
+            http-request deny if { hdr_len(x-k) lt 3 } ; ^.{02}$
+            http-request deny if { hdr_val(content-length) ge 10 } ; ^0*([1-9][0-9]{1})$
+            reqrep ^([^\\ ]*\\ /)old/(.*) \\1new/\\2 ; prefix: /new/
+            option httpchk GET /a{b}|server b 10.0.0.2:80 check ; /a%7Bb%7D
+            log log_host local0 ; to: stdout
+            stick-table type ip size 1|stick on dst|server b 10.0.0.2:80 ; balance: first-available
+            backend b|server b my_app:443 ssl verify none ; server-name: my-app
             retry-on none ; retries: {count: 0}
             retry-on conn-failure|retries 1 ; retries: {count: 0}
             retries 1 ; retries: {count: 1}
@@ -75,6 +90,8 @@ final class HaproxyGuardsTest {
             option http-server-close|no option http-server-close ; idle-connections
             retries 3|retry-on conn-failure empty-response ; retries:
             stats enable|stats scope . ; admin:
+            resolvers r|nameserver a kube-dns.kube-system.svc.cluster.local:53 ; servers
+            http-request deny if { hdr(a:b) -m found } ; 403
             .if defined(UNSET)|log stdout local0|.endif|acl a path /a ; access-log
             """)
     void leavesOut(String lines, String key) throws Exception {
@@ -100,11 +117,20 @@ final class HaproxyGuardsTest {
             @TABLE|@TRACK hdr_ip(x-forwarded-for,-1)|@LIMIT ; no plain limit
             @TABLE|http-request set-header X-K %[src]|@TRACK hdr(x-k)|@LIMIT ; no plain limit
             @TABLE|@TRACK src if { url_sub login }|@LIMIT ; without the query
-            @CONN|tcp-request connection track-sc0 src|http-request deny if { sc0_conn_cur ge 3 } ; not its connections
+            @CONN|@COUNT|http-request deny if { sc0_conn_cur ge 3 } { path /a } ; one connection-limit
+            @CONN|@COUNT|@REJECT { sc0_conn_cur gt 9 }|@REJECT { sc0_conn_cur gt 3 } ; one connection-limit
+            @CONN|@COUNT|@REJECT { sc0_conn_cur gt 3 } !{ src 10.0.0.8 }|@REJECT { sc0_conn_cur gt 3 } ; one connection-limit
+            @CONN|@COUNT|acl c sc0_conn_cur gt 3|@REJECT c !{ src 10.0.0.0/8 } or c { src 10.0.0.8 } ; one connection-limit
+            @CONN|@COUNT|@REJECT !{ sc0_conn_cur gt 3 } ; one connection-limit
+            @CONN|@COUNT|http-request allow if { path /a }|http-request deny if { sc0_conn_cur gt 3 } ; one connection-limit
+            @CONN|@COUNT|bind :81 accept-proxy|http-request deny if { sc0_conn_cur gt 3 } ; one connection-limit
+            @CONN|@REJECT { src_conn_cur gt 3 } ; one connection-limit
+            @CONN peers all|@COUNT|@REJECT { sc0_conn_rate gt 3 } ; each node
+            http-response set-header A 1 if !{ res.hdr(a) -m found } or { status 200 } ; res.hdr
             @SPARE|http-request deny if { path /a } ; live servers
             @SPARE|frontend other|bind :81|default_backend p ; live servers
             http-response set-header A 1 unless { res.hdr(b) -m found } ; res.hdr
-            rate-limit sessions 10 ; not of connections
+            rate-limit sessions 10 ; each client alone
             global|maxsslconn 10 ; maxsslconn
             global|harden.reject-privileged-ports.tcp on ; harden
             global|tune.h2.fe.glitches-threshold 5 ; glitches
@@ -150,6 +176,15 @@ final class HaproxyGuardsTest {
     }
 
     @Test
+    void aNameServerKeepsItsVariable() throws Exception {
+        ImportResult result = imported("resolvers r|nameserver a ${DNS}:53");
+        assertThat(result.report().refused()).isZero();
+        assertThat(ConfigReader.read("a.yaml", result.yaml().replace("${DNS}", "${UNSET_DNS:-127.0.0.1}")))
+                .isInstanceOf(ConfigReader.Valid.class);
+        assertThat(result.yaml()).contains("${DNS}:53");
+    }
+
+    @Test
     void aVerifiedNameFromTheRequestIsRefused() throws Exception {
         assertThat(imported("backend b|server b 10.0.0.2:443 ssl sni req.hdr(host)")
                         .toString())
@@ -189,6 +224,8 @@ final class HaproxyGuardsTest {
                         "@SPARE",
                         "use_backend s if { nbsrv(p) lt 1 }|default_backend p|backend p|server p 10.0.0.2:80 check"
                                 + "|backend s|server s 10.0.0.3:80 check|server t 10.0.0.4:80 check")
+                .replace("@COUNT", "tcp-request connection track-sc0 src")
+                .replace("@REJECT", "tcp-request connection reject if")
                 .replace("@USE", "http-request cache-use c")
                 .replace("@STORE", "http-response cache-store c")
                 .replace("@TABLE", "stick-table type ip size 1k store http_req_rate(1500)")
