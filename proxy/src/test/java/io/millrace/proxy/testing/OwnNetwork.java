@@ -61,6 +61,13 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
         }
     }
 
+    /** It would run outside the namespace. */
+    @Override
+    public void interceptTestTemplateMethod(
+            Invocation<Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context) {
+        throw new UnsupportedOperationException("a parameterized or repeated test (expected: @Test)");
+    }
+
     @Override
     public void afterAll(ExtensionContext context) throws InterruptedException {
         if (child != null) {
