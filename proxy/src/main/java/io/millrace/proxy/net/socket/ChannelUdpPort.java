@@ -65,6 +65,8 @@ final class ChannelUdpPort {
             throw new IOException(e);
         }
         configure(worker, channel, tellsRecipient);
+        // For port 0, the kernel could otherwise choose a port that another listener shares.
+        sharePort(worker, channel, address.getPort() != 0);
         FreeBind.allow(channel);
         channel.pipeline().addLast(new Receiving(handler));
         ChannelFuture registered = worker.loop().register(channel).awaitUninterruptibly();
@@ -73,7 +75,15 @@ final class ChannelUdpPort {
             channel.close().awaitUninterruptibly();
             throw new IOException(bound.cause());
         }
+        sharePort(worker, channel, true);
         return new ChannelUdpPort(worker, channel);
+    }
+
+    private static void sharePort(Worker worker, DatagramChannel channel, boolean share) {
+        ChannelOption<Boolean> option = worker.transport() == Transport.NIO
+                ? NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT)
+                : UnixChannelOption.SO_REUSEPORT;
+        channel.config().setOption(option, share);
     }
 
     /** As {@link #bind}, but takes over a predecessor's socket. */
@@ -99,11 +109,6 @@ final class ChannelUdpPort {
         channel.config().setOption(ChannelOption.ALLOCATOR, worker.allocator());
         channel.config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
         channel.config().setWriteBufferWaterMark(WAITING_BYTES);
-        if (worker.transport() == Transport.NIO) {
-            channel.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
-        } else {
-            channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
-        }
         RecvByteBufAllocator receiving =
                 new FixedRecvByteBufAllocator(LONGEST_BYTES).maxMessagesPerRead(DatagramBursts.MOST);
         if (worker.transport() == Transport.EPOLL && tellsRecipient) {
