@@ -10,29 +10,37 @@ import org.jspecify.annotations.NullMarked;
 
 /** A filter that the embedding program owns. It gets every call but {@code close}. */
 @NullMarked
-record BorrowedFilter(String name, HttpFilter filter) implements FilterFactory, HttpFilter {
+record BorrowedFilter(String name, HttpFilter filter) implements FilterFactory {
+    /** The node skips the response step of a filter whose class does not override {@code onResponse}. */
     @Override
-    public HttpFilter create(PluginContext context) {
-        return this;
+    public HttpFilter create(PluginContext context) throws NoSuchMethodException {
+        Class<?> declaring = filter.getClass()
+                .getMethod("onResponse", FilterRequest.class, FilterResponse.class)
+                .getDeclaringClass();
+        return declaring == HttpFilter.class ? new Requests() : new RequestsAndResponses();
     }
 
-    @Override
-    public FilterResult onRequest(FilterRequest request) throws Exception {
-        return filter.onRequest(request);
+    private class Requests implements HttpFilter {
+        @Override
+        public FilterResult onRequest(FilterRequest request) throws Exception {
+            return filter.onRequest(request);
+        }
+
+        @Override
+        public boolean nonBlocking() {
+            return filter.nonBlocking();
+        }
+
+        @Override
+        public boolean authenticates() {
+            return filter.authenticates();
+        }
     }
 
-    @Override
-    public void onResponse(FilterRequest request, FilterResponse response) throws Exception {
-        filter.onResponse(request, response);
-    }
-
-    @Override
-    public boolean nonBlocking() {
-        return filter.nonBlocking();
-    }
-
-    @Override
-    public boolean authenticates() {
-        return filter.authenticates();
+    private final class RequestsAndResponses extends Requests {
+        @Override
+        public void onResponse(FilterRequest request, FilterResponse response) throws Exception {
+            filter.onResponse(request, response);
+        }
     }
 }

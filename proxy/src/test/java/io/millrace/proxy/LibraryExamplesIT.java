@@ -13,17 +13,23 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The programs of {@code docs/reference/LIBRARIES.md} compile, print what the page shows, and exit. */
+/** The programs of {@code docs/reference} compile, print what the page shows, and exit. */
 final class LibraryExamplesIT {
-    private static final Path PAGE = Path.of("..", "docs", "reference", "LIBRARIES.md");
+    private static final Path PAGES = Path.of("..", "docs", "reference");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```\n\n```text\n(.*?)```");
 
     @ParameterizedTest
-    @ValueSource(strings = {"HealthExample", "SessionExample", "DnsExample"})
-    void printsWhatThePageShows(String name, @TempDir Path directory) throws IOException, InterruptedException {
-        MatchResult example = EXAMPLE.matcher(Files.readString(PAGE))
+    @CsvSource({
+        "LIBRARIES.md, HealthExample",
+        "LIBRARIES.md, SessionExample",
+        "LIBRARIES.md, DnsExample",
+        "EMBEDDING.md, EmbeddingExample"
+    })
+    void printsWhatThePageShows(String page, String name, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        MatchResult example = EXAMPLE.matcher(Files.readString(PAGES.resolve(page)))
                 .results()
                 .filter(each -> each.group(1).contains("class " + name))
                 .findFirst()
@@ -42,7 +48,7 @@ final class LibraryExamplesIT {
                         "-cp",
                         classPath,
                         name)
-                .redirectErrorStream(true)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .redirectOutput(output.toFile())
                 .start();
         try {

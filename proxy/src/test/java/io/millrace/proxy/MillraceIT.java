@@ -17,12 +17,14 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -248,13 +250,19 @@ final class MillraceIT {
     }
 
     @Test
-    void aBorrowedFilterGetsEveryCallButClose() throws NoSuchMethodException {
+    void aBorrowedFilterGetsEveryCallButClose() throws ReflectiveOperationException {
+        List<Method> calls = new ArrayList<>();
+        HttpFilter own = (HttpFilter) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {HttpFilter.class}, (proxy, method, arguments) -> {
+                    calls.add(method);
+                    return method.getReturnType() == boolean.class ? true : null;
+                });
+        HttpFilter borrowed = new BorrowedFilter("own", own).create(null);
         for (Method method : HttpFilter.class.getMethods()) {
-            assertThat(BorrowedFilter.class
-                            .getMethod(method.getName(), method.getParameterTypes())
-                            .getDeclaringClass())
+            method.invoke(borrowed, new Object[method.getParameterCount()]);
+            assertThat(calls.contains(method))
                     .as(method.getName())
-                    .isEqualTo(method.getName().equals("close") ? HttpFilter.class : BorrowedFilter.class);
+                    .isEqualTo(!method.getName().equals("close"));
         }
     }
 }

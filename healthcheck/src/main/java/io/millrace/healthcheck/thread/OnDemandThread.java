@@ -36,6 +36,13 @@ public final class OnDemandThread {
         return pool;
     }
 
+    /** A {@link #pool} for the whole JVM. Nothing shuts it down, so its threads end after one idle second. */
+    public static ThreadPoolExecutor sharedPool(String name, int threads, int maxQueued) {
+        ThreadPoolExecutor pool = pool(name, threads, maxQueued);
+        pool.setKeepAliveTime(1, TimeUnit.SECONDS);
+        return pool;
+    }
+
     public static ThreadFactory daemons(String name) {
         return task -> {
             Thread thread = new Thread(task, name);

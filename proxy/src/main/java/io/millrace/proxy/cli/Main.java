@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.proxy.net.loop.SystemCall;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Main {
     /** Runs one command and leaves with its exit code. */
     public static void main(String[] args) throws InterruptedException {
         LogProvider.announce();
+        configureLibraries();
         ProcessLaunch.avoidSpawnHelper();
         EnvironmentProxy.install(System.getenv());
         PrintWriter err = new PrintWriter(System.err, true);
@@ -34,6 +36,15 @@ public final class Main {
      */
     static boolean isPlainRun(String[] args) {
         return args.length == 2 && args[0].equals("run") && !args[1].isEmpty() && args[1].charAt(0) != '-';
+    }
+
+    /** These settings apply to the whole JVM, so an embedded node does without them. */
+    private static void configureLibraries() {
+        // Netty then sets one timerfd when the next deadline changes, instead of a kernel timer for each wait.
+        System.setProperty("io.netty.channel.epoll.epollWaitThreshold", "0");
+        // The nesting limit for keys and PKCS#12 files. Its default is 64.
+        System.setProperty("org.bouncycastle.asn1.max_cons_depth", "32");
+        SystemCall.enable();
     }
 
     private static PrintWriter out() {

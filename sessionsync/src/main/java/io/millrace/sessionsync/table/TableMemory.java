@@ -1,9 +1,13 @@
 package io.millrace.sessionsync.table;
 
-import java.lang.ref.Cleaner;
+import java.lang.ref.PhantomReference;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
@@ -14,12 +18,12 @@ import java.util.function.IntFunction;
  * <br>Why: docs/internals/decisions/0030-sessions-lie-outside-the-heap.md
  */
 final class TableMemory {
-    private static final Cleaner CLEANER = Cleaner.create();
-
     /** Half of the JVM's direct memory; sockets and files need some too. */
     static final TableMemory OF_PROCESS = new TableMemory(maximumDirectBytes() / 2, ByteBuffer::allocateDirect);
 
     private final IntFunction<ByteBuffer> allocateDirect;
+    private final ReferenceQueue<ByteBuffer> freed = new ReferenceQueue<>();
+    private final Map<Reference<?>, Integer> chunkBytes = new HashMap<>();
     private long leftBytes;
 
     TableMemory(long limitBytes, IntFunction<ByteBuffer> allocateDirect) {
@@ -29,12 +33,15 @@ final class TableMemory {
 
     /** So many numbers, all 0. */
     synchronized LongBuffer newChunk(int numbers) {
+        for (Reference<?> chunk = freed.poll(); chunk != null; chunk = freed.poll()) {
+            leftBytes += chunkBytes.remove(chunk);
+        }
         int bytes = numbers * Long.BYTES;
         if (bytes <= leftBytes) {
             try {
                 ByteBuffer direct = allocateDirect.apply(bytes);
                 leftBytes -= bytes;
-                CLEANER.register(direct, () -> onFreed(bytes));
+                chunkBytes.put(new PhantomReference<>(direct, freed), bytes);
                 return direct.order(ByteOrder.nativeOrder()).asLongBuffer();
             } catch (OutOfMemoryError takenByOthers) {
                 // Each refusal costs a full collection and half a second.
@@ -42,10 +49,6 @@ final class TableMemory {
             }
         }
         return LongBuffer.allocate(numbers);
-    }
-
-    private synchronized void onFreed(int bytes) {
-        leftBytes += bytes;
     }
 
     /* The management beans know it too, but loading them would lengthen every start. Unless it is set, it is the size of the heap. */

@@ -121,7 +121,7 @@ public final class UpgradeClient {
             return new UpgradeFailure(
                     UpgradeProtocol.CANNOT_HAND_OVER,
                     "no node" + (pid == null ? "" : " with process ID " + pid) + " runs " + file
-                            + "; start one with millrace run");
+                            + "; start one with millrace run (an embedded node cannot be upgraded)");
         } else if (silent.contains(other)) {
             return new UpgradeFailure("process " + other + " runs " + file + ", but does not respond");
         } else if (uid != 0 && uid != KernelFiles.uid(other.toString())) {

@@ -59,6 +59,7 @@ public enum Transport {
     IO_URING {
         @Override
         IoHandlerFactory ioHandlerFactory() {
+            acceptSingly();
             return MendedIoUring.newFactory(IoUringIoHandler.newFactory(
                     new IoUringIoHandlerConfig().setRingSize(1024).setCqSize(32 * 1024)));
         }
@@ -119,16 +120,8 @@ public enum Transport {
      * descriptors though the limit was below, and Netty repeats the request at once when there are none left, paused or not.
      * Netty reads this once, before the first use of io_uring.
      */
-    static {
+    private static void acceptSingly() {
         System.setProperty("io.netty.iouring.acceptMultiShotEnabled", "false");
-    }
-
-    /*
-     * A wait for events that has a timeout of its own sets a timer of the kernel and takes it back, each time. With this, Netty has one timer
-     * (timerfd) that it sets when the next deadline changes: twenty times a second. Netty reads it once, before its first loop of epoll.
-     */
-    static {
-        System.setProperty("io.netty.channel.epoll.epollWaitThreshold", "0");
     }
 
     abstract IoHandlerFactory ioHandlerFactory();
@@ -173,7 +166,10 @@ public enum Transport {
     public static Choice require(Transport transport) {
         Throwable missing = switch (transport) {
             case EPOLL -> Epoll.unavailabilityCause();
-            case IO_URING -> IoUring.unavailabilityCause();
+            case IO_URING -> {
+                acceptSingly();
+                yield IoUring.unavailabilityCause();
+            }
             case NIO -> null;
         };
         if (missing != null) {

@@ -81,6 +81,7 @@ public final class CertificateWatch implements AutoCloseable {
 
     private void lookSafely() {
         try {
+            NativeContexts.releaseUnused();
             look(NanoClock.now(), WallClock.source().instant());
         } catch (RuntimeException | Error bug) {
             LOG.error("the files of certificates could not be looked at", bug);

@@ -77,7 +77,7 @@ record ClientMaterial(
             throw new IllegalStateException("a context without a certificate cannot be made", e);
         }
         ClientMaterial material = new ClientMaterial(contexts, identityOrNull, trustOrNull, loading.stamps());
-        ServerMaterial.CLEANER.register(material, new Release(List.copyOf(contexts.values())));
+        NativeContexts.register(material, List.copyOf(contexts.values()));
         return material;
     }
 
@@ -101,12 +101,5 @@ record ClientMaterial(
             sessions.setTicketKeys();
         }
         return context;
-    }
-
-    private record Release(List<SslContext> contexts) implements Runnable {
-        @Override
-        public void run() {
-            contexts.forEach(ReferenceCountUtil::release);
-        }
     }
 }

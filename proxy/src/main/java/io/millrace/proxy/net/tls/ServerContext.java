@@ -16,7 +16,6 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.internal.tcnative.SSL;
-import io.netty.util.ReferenceCountUtil;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -94,7 +93,7 @@ final class ServerContext {
             builder.enableOcsp(identity.stapleOrNull() != null);
         }
         SslContext built = builder.build();
-        ServerMaterial.CLEANER.register(this, () -> ReferenceCountUtil.release(built));
+        NativeContexts.register(this, List.of(built));
         context = built;
         if (context.sessionContext() instanceof OpenSslServerSessionContext sessions) {
             // A session is kept by its client, or not at all: a table of them would be one more thing to bound.

@@ -8,7 +8,6 @@ import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Trust;
-import java.lang.ref.Cleaner;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,9 +25,6 @@ import javax.net.ssl.SSLException;
  * <p>Threading: immutable. Its contexts are shared with the next material where nothing has changed for them.
  */
 final class ServerMaterial {
-
-    /** One thread, for pools as well. */
-    static final Cleaner CLEANER = Cleaner.create();
 
     private final List<ServerContext> contexts;
     private final NameChoice<ServerContext> choice;

@@ -39,7 +39,7 @@ final class PasswordChecks {
     private static final Duration CACHED_FOR = Duration.ofMinutes(10);
 
     static final PasswordChecks SHARED =
-            new PasswordChecks(OnDemandThread.pool("millrace-passwords", COMPUTING_THREADS, MAX_QUEUED));
+            new PasswordChecks(OnDemandThread.sharedPool("millrace-passwords", COMPUTING_THREADS, MAX_QUEUED));
 
     enum Result {
         VALID,

@@ -23,7 +23,7 @@ final class WatchedUsers {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedUsers.class);
     private static final long CHECK_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long STALE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final Executor READER = OnDemandThread.pool("millrace-users", 1, 1024);
+    private static final Executor READER = OnDemandThread.sharedPool("millrace-users", 1, 1024);
 
     private final AtomicReference<@Nullable CompletableFuture<Void>> running = new AtomicReference<>();
     private volatile UsersFile users;

@@ -20,7 +20,7 @@ final class FileThreads {
     /** Bounds the memory of small files that are read and wait for a busy event loop. */
     private static final int MAX_UNDELIVERED = 256;
 
-    private final Executor executor = OnDemandThread.pool("millrace-files", THREADS, Integer.MAX_VALUE);
+    private final Executor executor = OnDemandThread.sharedPool("millrace-files", THREADS, Integer.MAX_VALUE);
     private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
     private final Semaphore undelivered = new Semaphore(MAX_UNDELIVERED);
     private final Semaphore openFiles;

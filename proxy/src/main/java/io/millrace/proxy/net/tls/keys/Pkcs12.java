@@ -26,11 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Pkcs12 {
-    static {
-        // Bouncy Castle has no other setting for the nesting limit. Its default is 64.
-        System.setProperty("org.bouncycastle.asn1.max_cons_depth", "32");
-    }
-
     private Pkcs12() {}
 
     /** A null {@code password} opens files that are not encrypted or have an empty password. */

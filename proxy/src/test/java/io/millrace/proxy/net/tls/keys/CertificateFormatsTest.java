@@ -158,7 +158,7 @@ class CertificateFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3080, 40", "3080, 100000", "3080020103, 40", "3080020103, 100000"})
+    @CsvSource({"3080, 70", "3080, 100000", "3080020103, 70", "3080020103, 100000"})
     void deepNestingIsRefused(String start, int depth) {
         byte[] file = HexFormat.of().parseHex(start + "3080".repeat(depth) + "0000".repeat(depth + 1));
 
