@@ -95,6 +95,7 @@ final class EmbeddingHostIT {
                 endpoints: [ "127.0.0.1:%1$d" ]
               - { name: found, discovery: { file: endpoints.yaml } }
               - { name: own, discovery: { plugin: { name: none } } }
+              - { name: srv, discovery: { srv: _http._tcp.app.test } }
               - { name: consul, discovery: { consul: { service: a, server: "http://127.0.0.1:%1$d" } } }
               - { name: named, endpoints: [ "localhost:%1$d", "app.test:%1$d" ] }
               - { name: tls, tls: { certificate: node.pem, key: node.key, ca: ca.pem }, endpoints: [ "127.0.0.1:%3$d" ] }

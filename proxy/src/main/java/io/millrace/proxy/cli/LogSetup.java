@@ -61,8 +61,6 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("io.millrace.sessionsync.engine.MemberTcp").setLevel(Level.OFF);
         // It would warn on every lookup of a name server that omits the question; NAME_LOST reports what matters.
         context.getLogger("io.netty.resolver.dns.DnsQueryContext").setLevel(Level.ERROR);
-        // It would warn of every answer that comes after its timeout; discovery has reported the timeout.
-        context.getLogger("org.xbill.DNS.NioTcpClient").setLevel(Level.ERROR);
     }
 
     /** Work that may fail. */

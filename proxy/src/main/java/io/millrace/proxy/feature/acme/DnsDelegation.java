@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.acme;
 
 import io.millrace.gtm.zone.DnsNames;
 import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.proxy.backend.name.DnsExchange;
 import io.millrace.proxy.feature.gtm.ActiveGtm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,7 +19,6 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.ResolverConfig;
 import org.xbill.DNS.Section;
-import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
@@ -54,11 +54,10 @@ final class DnsDelegation {
 
     private static @Nullable String cname(String name, NamePolicy resolvers) {
         for (InetSocketAddress server : resolvers.servers().isEmpty() ? systemServers() : resolvers.servers()) {
-            SimpleResolver resolver = new SimpleResolver(server);
-            resolver.setTimeout(resolvers.timeout());
             try {
                 Name asked = Name.fromString(name, Name.root);
-                Message response = resolver.send(Message.newQuery(Record.newRecord(asked, Type.CNAME, DClass.IN)));
+                Message response = DnsExchange.overUdpOrTcp(
+                        Message.newQuery(Record.newRecord(asked, Type.CNAME, DClass.IN)), server, resolvers.timeout());
                 for (Record answer : response.getSection(Section.ANSWER)) {
                     if (answer instanceof CNAMERecord cname && cname.getName().equals(asked)) {
                         return DnsNames.normalize(cname.getTarget().toString());

@@ -1,17 +1,11 @@
 package io.millrace.proxy.feature.discovery;
 
+import io.millrace.proxy.backend.name.DnsExchange;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.net.loop.NanoClock;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
@@ -22,13 +16,11 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.ResolverConfig;
 import org.xbill.DNS.Section;
-import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** Blocking queries to a list of name servers. Threading: one thread. */
 @NullMarked
 final class DnsQueries {
-    private static final int UDP_PAYLOAD_BYTES = 4096;
 
     /** A server cuts a TCP response at 64 KiB, and Consul does so without a flag. */
     private static final int MAYBE_CUT_BYTES = 48 * 1024;
@@ -74,8 +66,9 @@ final class DnsQueries {
                 int index = (preferred + attempt) % servers.size();
                 String server = "name server " + IpLiteral.textWithPort(servers.get(index));
                 try {
-                    Message response =
-                            tcp ? sendOverTcp(query, servers.get(index)) : sendOverUdp(query, servers.get(index));
+                    Message response = tcp
+                            ? DnsExchange.overTcp(query, servers.get(index), timeout)
+                            : sendOverUdp(query, servers.get(index));
                     if (isAnswer(response)) {
                         preferred = index;
                         return new DnsResponse(
@@ -112,56 +105,9 @@ final class DnsQueries {
     }
 
     private Message sendOverUdp(Message query, InetSocketAddress server) throws IOException {
-        SimpleResolver resolver = new SimpleResolver(server);
-        resolver.setTimeout(timeout);
-        resolver.setIgnoreTruncation(query.getQuestion().getType() == Type.SRV);
-        resolver.setEDNS(0, UDP_PAYLOAD_BYTES, 0, List.of());
-        return resolver.send(query);
-    }
-
-    /** Not through the resolver: it reuses its connection, and loses the query if the server closes that just then. */
-    private Message sendOverTcp(Message query, InetSocketAddress server) throws IOException {
-        long deadlineNanos = NanoClock.now() + timeout.toNanos();
-        // A channel's socket can be interrupted.
-        try (SocketChannel channel = SocketChannel.open()) {
-            Socket socket = channel.socket();
-            socket.connect(server, millisUntil(deadlineNanos));
-            byte[] wire = query.toWire();
-            channel.write(ByteBuffer.allocate(Short.BYTES + wire.length)
-                    .putShort((short) wire.length)
-                    .put(wire)
-                    .flip());
-            int length =
-                    ByteBuffer.wrap(read(socket, Short.BYTES, deadlineNanos)).getChar();
-            Message response = new Message(read(socket, length, deadlineNanos));
-            if (response.getHeader().getID() != query.getHeader().getID()
-                    || !query.getQuestion().equals(response.getQuestion())) {
-                throw new IOException("the response belongs to another query");
-            }
-            return response;
-        }
-    }
-
-    private static byte[] read(Socket socket, int length, long deadlineNanos) throws IOException {
-        byte[] bytes = new byte[length];
-        int filled = 0;
-        while (filled < length) {
-            socket.setSoTimeout(millisUntil(deadlineNanos));
-            int count = socket.getInputStream().read(bytes, filled, length - filled);
-            if (count < 0) {
-                throw new EOFException();
-            }
-            filled += count;
-        }
-        return bytes;
-    }
-
-    private static int millisUntil(long deadlineNanos) throws SocketTimeoutException {
-        long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - NanoClock.now());
-        if (millis <= 0) {
-            throw new SocketTimeoutException();
-        }
-        return (int) millis;
+        return query.getQuestion().getType() == Type.SRV
+                ? DnsExchange.overUdp(query, server, timeout)
+                : DnsExchange.overUdpOrTcp(query, server, timeout);
     }
 
     /** A referral, or an empty response that is flagged as cut, says nothing about the name. */
