@@ -42,6 +42,12 @@
       <artifactId>millrace-proxy</artifactId>
     </dependency>
     <dependency>
+      <!-- Optional in the proxy, whose command line runs on this class path. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-sessionsync</artifactId>
     </dependency>
