@@ -6,6 +6,7 @@ import io.millrace.plugin.EndpointSourceFactory;
 import io.millrace.plugin.FilterFactory;
 import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.control.BorrowedFilter;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.client.Problems;
 import io.millrace.proxy.control.report.InForce.BoundListener;
@@ -203,7 +204,7 @@ public final class Millrace implements AutoCloseable {
             return this;
         }
 
-        /** Offers one filter under a name, whatever its settings. The caller owns it: the node never closes it. */
+        /** Offers one filter without settings under a name. The caller owns it: the node never closes it. */
         public Builder filter(String name, HttpFilter filter) {
             return filter(
                     new BorrowedFilter(Objects.requireNonNull(name, "name"), Objects.requireNonNull(filter, "filter")));

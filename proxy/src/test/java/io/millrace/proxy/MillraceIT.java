@@ -8,6 +8,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.millrace.plugin.FilterRequest;
+import io.millrace.plugin.FilterResult;
 import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
@@ -16,16 +18,14 @@ import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -250,19 +250,26 @@ final class MillraceIT {
     }
 
     @Test
-    void aBorrowedFilterGetsEveryCallButClose() throws ReflectiveOperationException {
-        List<Method> calls = new ArrayList<>();
-        HttpFilter own = (HttpFilter) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {HttpFilter.class}, (proxy, method, arguments) -> {
-                    calls.add(method);
-                    return method.getReturnType() == boolean.class ? true : null;
-                });
-        HttpFilter borrowed = new BorrowedFilter("own", own).create(null);
-        for (Method method : HttpFilter.class.getMethods()) {
-            method.invoke(borrowed, new Object[method.getParameterCount()]);
-            assertThat(calls.contains(method))
-                    .as(method.getName())
-                    .isEqualTo(!method.getName().equals("close"));
+    void aBorrowedFilterIsNotClosed() throws IOException {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        HttpFilter own = new HttpFilter() {
+            @Override
+            public FilterResult onRequest(FilterRequest request) {
+                calls.add("request");
+                return FilterResult.proceed();
+            }
+
+            @Override
+            public void close() {
+                calls.add("close");
+            }
+        };
+        String text = responding("one").replace("routes:", "filters: own, routes:");
+        try (Millrace millrace =
+                Millrace.builder().yaml(text).filter("own", own).start()) {
+            call(millrace.address("web"), "GET /");
         }
+
+        assertThat(calls).containsExactly("request");
     }
 }

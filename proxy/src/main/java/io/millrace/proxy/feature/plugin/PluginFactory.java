@@ -9,6 +9,7 @@ import io.millrace.plugin.FilterRequest;
 import io.millrace.plugin.FilterResponse;
 import io.millrace.plugin.HttpFilter;
 import io.millrace.plugin.PluginContext;
+import io.millrace.proxy.control.BorrowedFilter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -32,19 +33,21 @@ record PluginFactory(String label, String provider, ClassLoader loader, Creator 
     }
 
     /** A filter with what it has declared. */
-    record Filter(HttpFilter code, boolean nonBlocking, boolean authenticates, boolean seesResponses)
+    record Filter(HttpFilter code, boolean nonBlocking, boolean authenticates, boolean seesResponses, boolean borrowed)
             implements Created {
-        static Filter of(HttpFilter code) throws NoSuchMethodException {
+        static Filter of(HttpFilter code, boolean borrowed) throws NoSuchMethodException {
             boolean seesResponses = code.getClass()
                             .getMethod("onResponse", FilterRequest.class, FilterResponse.class)
                             .getDeclaringClass()
                     != HttpFilter.class;
-            return new Filter(code, code.nonBlocking(), code.authenticates(), seesResponses);
+            return new Filter(code, code.nonBlocking(), code.authenticates(), seesResponses, borrowed);
         }
 
         @Override
         public void close() throws Exception {
-            code.close();
+            if (!borrowed) {
+                code.close();
+            }
         }
     }
 
@@ -59,11 +62,14 @@ record PluginFactory(String label, String provider, ClassLoader loader, Creator 
             Iterable<FilterFactory> filters, Iterable<EndpointSourceFactory> sources, String provider) {
         List<PluginFactory> all = new ArrayList<>();
         for (FilterFactory each : filters) {
+            Object code = each instanceof BorrowedFilter borrowed ? borrowed.filter() : each;
             all.add(new PluginFactory(
                     "filter " + each.name(),
                     provider,
-                    each.getClass().getClassLoader(),
-                    context -> Filter.of(requireNonNull(each.create(context), "create returned null"))));
+                    code.getClass().getClassLoader(),
+                    context -> Filter.of(
+                            requireNonNull(each.create(context), "create returned null"),
+                            each instanceof BorrowedFilter)));
         }
         for (EndpointSourceFactory each : sources) {
             all.add(new PluginFactory(
