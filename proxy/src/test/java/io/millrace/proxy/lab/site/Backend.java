@@ -70,6 +70,10 @@ record Backend(String name, Outages outages) {
         int half = bytes.length / 2;
         exchange.getResponseHeaders().set("Cache-Control", cacheControl);
         exchange.getResponseHeaders().set("X-Backend", name);
+        List<String> stamps = exchange.getRequestHeaders().get(StampFilter.REQUEST_STAMP);
+        if (stamps != null) {
+            exchange.getResponseHeaders().set(StampFilter.REQUEST_STAMP, String.join(",", stamps));
+        }
         exchange.sendResponseHeaders(200, bytes.length % 2 == 0 ? 0 : bytes.length);
         OutputStream out = exchange.getResponseBody();
         out.write(bytes, 0, half);

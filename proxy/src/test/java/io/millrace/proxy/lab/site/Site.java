@@ -11,6 +11,7 @@ import io.millrace.proxy.lab.acme.Pebble;
 import io.millrace.proxy.lab.discovery.ConsulAgent;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.OwnNetwork;
+import io.millrace.proxy.testing.PluginJars;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.Closeable;
@@ -22,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 
 /** Two nodes, four backends, Consul, Pebble and an identity provider, on fixed ports of an {@link OwnNetwork}. */
@@ -67,6 +69,7 @@ final class Site implements Closeable {
                 Certificates.serverBuilder(Algorithm.ecp256, "member")
                         .addExtendedKeyUsageClientAuth()
                         .buildIssuedBy(Certificates.authority()));
+        PluginJars.write(directory.resolve("stamp.jar"), StampFilter.class, Map.of());
         for (String name : NODES) {
             SiteNode node = new SiteNode(directory, name, "127.0.0.1" + nodes.size());
             started.push(node);

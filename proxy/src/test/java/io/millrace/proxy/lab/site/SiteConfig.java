@@ -8,6 +8,7 @@ final class SiteConfig {
 
     static final String MAIN = """
             include: [ $NAME-sites/*.yaml ]
+            plugins: [ stamp.jar ]
             node: { name: $NAME, workers: 2, state-dir: "$DISK/state", shutdown-grace: 15s }
             admin: { bind: "$ADDRESS:9900" }
             cluster:
@@ -25,6 +26,7 @@ final class SiteConfig {
                 protocol: https
                 http3: on
                 buffering: on
+                filters: [ { name: stamp, threads: 4 } ]
                 tls: { acme: [ www.example.test ] }
                 access-log: { to: "$DISK/access.log", max-size: 16MiB, keep: 1 }
             """;

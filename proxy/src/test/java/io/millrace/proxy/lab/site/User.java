@@ -115,6 +115,11 @@ final class User {
                     "%d bytes that begin \"%s\" (expected: %d bytes for %s)"
                             .formatted(response.body().length(), firstLine(response), expected.length(), nonce));
         }
+        Stamps stamps = Stamps.of(response.headers());
+        if (!stamps.fit(service, response.status(), nonce)) {
+            throw new Connection.Failure(
+                    Call.Result.WRONG, "%d with %s (expected: %s)".formatted(response.status(), stamps, nonce));
+        }
         return response;
     }
 
