@@ -6,6 +6,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,8 +30,8 @@ public final class StateDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final long CLOSE_SECONDS = 3;
 
-    /** The real paths that this JVM has locked. Closing a second channel to a lock file would release its lock. */
-    private static final Map<Path, StateDirectory> LOCKED = new ConcurrentHashMap<>();
+    /** The directories that this JVM has locked. Closing a second channel to a lock file would release its lock. */
+    private static final Map<Object, StateDirectory> LOCKED = new ConcurrentHashMap<>();
 
     private final Path path;
     private final Map<String, StoredFiles> users = new ConcurrentSkipListMap<>();
@@ -67,7 +68,7 @@ public final class StateDirectory {
     /** Returns false if another node has the lock. */
     synchronized boolean tryLock() throws IOException {
         Files.createDirectories(path);
-        if (lock == null && LOCKED.putIfAbsent(path.toRealPath(), this) == null) {
+        if (lock == null && LOCKED.putIfAbsent(identity(), this) == null) {
             FileChannel channel = null;
             try {
                 channel = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -81,6 +82,12 @@ public final class StateDirectory {
             }
         }
         return lock != null;
+    }
+
+    /** The device and inode. A directory in another mount namespace has no real path, and a bind mount has a second. */
+    private Object identity() throws IOException {
+        Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        return key == null ? path.toRealPath() : key;
     }
 
     public boolean writable() {
