@@ -15,6 +15,6 @@ public interface EndpointSource {
      */
     List<Endpoint> endpoints() throws Exception;
 
-    /** Called once, when no configuration uses it any more. */
+    /** Called once, when no configuration uses it any more. It is interrupted after 3 seconds. */
     default void close() throws Exception {}
 }

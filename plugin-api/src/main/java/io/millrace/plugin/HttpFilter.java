@@ -14,7 +14,8 @@ public interface HttpFilter {
 
     /**
      * Sees the response to a request that this filter has let proceed, just before the client does. It is not called for
-     * every request, such as one whose client has left, so do not release resources here.
+     * every request, such as one whose client has left, so do not release resources here. Later releases may call it
+     * for more responses, such as a WebSocket's 101.
      */
     default void onResponse(FilterRequest request, FilterResponse response) throws Exception {}
 
@@ -34,6 +35,9 @@ public interface HttpFilter {
         return true;
     }
 
-    /** Called once, after its last request, when no configuration uses it any more. */
+    /**
+     * Called once, after its last request, when no configuration uses it any more. A call that timed out may still run. It
+     * is interrupted after 3 seconds.
+     */
     default void close() throws Exception {}
 }

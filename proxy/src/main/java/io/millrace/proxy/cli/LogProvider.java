@@ -33,6 +33,8 @@ public final class LogProvider implements SLF4JServiceProvider {
 
     @Override
     public void initialize() {
+        // A plug-in's own SLF4J reads the same property, and cannot load this class.
+        System.clearProperty("slf4j.provider");
         context.setName("millrace");
         context.setMDCAdapter(diagnostics);
         LogSetup.start(context);

@@ -126,7 +126,8 @@ final class ProcessLogIT {
                     .debug("a debug line of JGroups");
             LoggerFactory.getLogger("io.netty.Loop").warn("é\n\"", new IllegalStateException("bug"));
             java.util.logging.Logger.getLogger("library").warning("from JUL");
-            System.err.println("printed");
+            // The property must be gone, or a plug-in's own SLF4J would read it.
+            System.err.println(System.getProperty("slf4j.provider", "printed"));
             ProcessLog.flush();
             throw new IllegalStateException("bug");
         }

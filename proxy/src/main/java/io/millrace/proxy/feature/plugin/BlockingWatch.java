@@ -24,13 +24,13 @@ final class BlockingWatch {
 
     private synchronized void onSlowCall(long beganNanos, long endNanos) {
         // One pause of the JVM delays the calls of all workers, so calls that overlap count as one.
-        boolean again = lastSlowEndNanos != null
-                && beganNanos - lastSlowEndNanos >= 0
-                && beganNanos - lastSlowEndNanos < WINDOW_NANOS;
-        if (again || blocks(beganNanos)) {
+        long gapNanos = lastSlowEndNanos == null ? WINDOW_NANOS : beganNanos - lastSlowEndNanos;
+        if ((gapNanos >= 0 && gapNanos < WINDOW_NANOS) || blocks(beganNanos)) {
             blocksUntilNanos = endNanos + WINDOW_NANOS;
         }
-        lastSlowEndNanos = endNanos;
+        if (gapNanos >= 0) {
+            lastSlowEndNanos = endNanos;
+        }
     }
 
     /** Whether the filter has to run on its own threads for now. */

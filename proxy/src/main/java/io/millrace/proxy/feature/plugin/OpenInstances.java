@@ -53,20 +53,24 @@ final class OpenInstances {
 
     private void sweep() {
         sweepDue.set(false);
-        for (PluginInstance instance : open) {
-            if (instance.retired() && instance.tryClose(false) == null) {
-                sweepLater();
-            }
+        close(open.stream().filter(PluginInstance::retired).toList(), false);
+        if (open.stream().anyMatch(PluginInstance::retired)) {
+            sweepLater();
         }
     }
 
     /** Closes instances that serve no requests, and waits a short time for them all. */
     void closeNow(Collection<PluginInstance> instances) {
+        instances.forEach(this::retire);
+        close(instances, true);
+    }
+
+    /** Interrupts a call that hangs, or each reload would cost the plug-in a thread. */
+    private static void close(Collection<PluginInstance> instances, boolean force) {
         long endNanos = NanoClock.now() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
         Map<Future<?>, PluginInstance> closing = new LinkedHashMap<>();
         for (PluginInstance instance : instances) {
-            retire(instance);
-            Optional.ofNullable(instance.tryClose(true)).ifPresent(call -> closing.put(call, instance));
+            Optional.ofNullable(instance.tryClose(force)).ifPresent(call -> closing.put(call, instance));
         }
         closing.forEach((call, instance) -> {
             try {

@@ -27,4 +27,13 @@ final class BlockingWatchTest {
         assertThat(watch.blocks(69 * SECOND)).isTrue();
         assertThat(watch.blocks(70 * SECOND)).isFalse();
     }
+
+    @Test
+    void workersThatBlockInTurnAreNoticed() {
+        watch.onCall(0, 2 * SECOND);
+        watch.onCall(SECOND, 3 * SECOND);
+        watch.onCall(2 * SECOND, 4 * SECOND);
+
+        assertThat(watch.blocks(4 * SECOND)).isTrue();
+    }
 }

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ExpectedLog("reload refused|millrace.yaml|\\(text\\)")
@@ -163,5 +165,30 @@ final class PluginLifeCycleIT extends PluginFixture {
                 .zipSatisfy(
                         List.of("is also in", "has no plug-in", "Typo not found", "no such file", "zip"),
                         (problem, text) -> assertThat(problem.toString()).contains(file + ":8:", text));
+    }
+
+    @Test
+    @Tag("config")
+    @ExpectedLog("has not closed|failed to close")
+    void aCloseThatHangsAfterAReloadIsInterrupted() throws IOException {
+        CountDownLatch interrupted = new CountDownLatch(1);
+        start(new HttpFilter() {
+            @Override
+            public FilterResult onRequest(FilterRequest request) {
+                return FilterResult.proceed();
+            }
+
+            @Override
+            public void close() throws InterruptedException {
+                try {
+                    interrupted.await();
+                } finally {
+                    interrupted.countDown();
+                }
+            }
+        });
+        millrace.reload(config("pool: app"));
+
+        Await.passed(interrupted);
     }
 }
