@@ -25,13 +25,19 @@ public interface FilterRequest {
     String target();
 
     /**
-     * Sets the path and query that the backend gets. The request keeps its route.
+     * Sets the path and query that the backend gets. The request keeps its route, whose {@code rewrite} then applies
+     * to this target. The client gets 400 if the path belongs to another route with a guard that it has not passed.
      *
      * @throws IllegalArgumentException unless it starts with a slash, is percent-encoded and has no {@code ..} segment
      */
     void setTarget(String target);
 
-    /** The path of {@link #target}, decoded as UTF-8, with repeated slashes merged and dot segments resolved. */
+    /**
+     * The path of {@link #target}, decoded as UTF-8, with repeated slashes merged and dot segments resolved.
+     *
+     * <p>Backends disagree on a path with those, or with a semicolon, backslash, NUL, {@code %2F} or double escape. If
+     * {@code onRequest} reads such a path here and proceeds, the client gets 400. Read {@link #target} to allow them.
+     */
     String path();
 
     /** The decoded values of a query parameter, in their order. */

@@ -6,8 +6,10 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The headers of a request or response. A name matches in any case, and also its aliases, such as X_Tenant for
- * X-Tenant. A value has one character for each byte (ISO 8859-1).
+ * The headers of a request or response. A name matches in any case. A value has one character for each byte (ISO 8859-1).
+ *
+ * <p>Some backends read X_Tenant or X.Tenant as X-Tenant. If {@code onRequest} reads, sets or removes a name with hyphens,
+ * such aliases are not forwarded.
  *
  * <p>An edit throws {@link IllegalArgumentException} for an invalid name, a control character in the value, a header that
  * frames the message or controls the connection (such as Content-Length), and beyond 200 edits or 32 KiB in one call.

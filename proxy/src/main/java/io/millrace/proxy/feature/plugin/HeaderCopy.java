@@ -10,6 +10,7 @@ import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +54,9 @@ final class HeaderCopy implements Headers {
             }
             if (value != null) {
                 head.add(name, value);
+                if (head instanceof RequestHead) {
+                    head.noteAddedCredentials();
+                }
             }
         }
     }
@@ -60,6 +64,9 @@ final class HeaderCopy implements Headers {
     private final Head copy;
     private final boolean trusted;
     private final List<Edit> edits = new ArrayList<>(2);
+    /** The received headers that could pass for one which the filter has read, but that it was not shown. */
+    private @Nullable BitSet unchecked;
+
     private int addedBytes;
     private boolean frozen;
 
@@ -104,10 +111,20 @@ final class HeaderCopy implements Headers {
         }
     }
 
+    private boolean dropped(int field) {
+        return copy.dropped(field) && !copy.kind(field).hopByHop();
+    }
+
     private boolean visible(int field) {
-        FieldName kind = copy.kind(field);
-        return (!copy.dropped(field) || kind.hopByHop())
-                && (trusted || !copy.received(field) || !ForwardedPolicy.needsTrust(kind));
+        return !dropped(field) && (trusted || !copy.received(field) || !ForwardedPolicy.needsTrust(copy.kind(field)));
+    }
+
+    /** Some backends read an alias as the header itself, and variables still read one that Connection names. */
+    private void markUnchecked(int field) {
+        if (!frozen && copy instanceof RequestHead && copy.received(field)) {
+            unchecked = Objects.requireNonNullElseGet(unchecked, BitSet::new);
+            unchecked.set(field);
+        }
     }
 
     @Override
@@ -128,7 +145,12 @@ final class HeaderCopy implements Headers {
         }
         List<String> values = new ArrayList<>(1);
         for (int field = 0; field < copy.fieldCount(); field++) {
-            if (wanted.matchesAlias(copy, field) && visible(field)) {
+            if (!wanted.matchesAlias(copy, field)) {
+                continue;
+            }
+            if (!wanted.matches(copy, field) || dropped(field)) {
+                markUnchecked(field);
+            } else if (visible(field)) {
                 values.add(copy.value(field));
             }
         }
@@ -185,12 +207,19 @@ final class HeaderCopy implements Headers {
         }
     }
 
+    synchronized int heldBytes() {
+        return copy.heldBytes() + addedBytes;
+    }
+
     synchronized void freeze() {
         frozen = true;
     }
 
     /** Call it after {@link #freeze}. */
     void applyTo(Head original) {
+        if (unchecked != null) {
+            unchecked.stream().forEach(original::erase);
+        }
         for (Edit edit : edits) {
             edit.applyTo(original);
         }

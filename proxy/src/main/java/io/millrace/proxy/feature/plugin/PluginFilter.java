@@ -31,6 +31,10 @@ final class PluginFilter implements RequestFilter {
             .outcome(Outcome.SHED)
             .build();
 
+    private static final LocalResponse AMBIGUOUS = LocalResponse.error(400, Failure.AMBIGUOUS.phrase())
+            .failure(Failure.AMBIGUOUS.word())
+            .build();
+
     private record ResponseCopy(int status, HeaderCopy headers) implements FilterResponse {}
 
     private final PluginInstance instance;
@@ -62,7 +66,12 @@ final class PluginFilter implements RequestFilter {
         // The call has its own timeout.
         Pause pause = request.pause(PoolTimeouts.NEVER.toNanos());
         pause.onCancel(call::abandon);
-        call.await(() -> pause.resume(resumed -> decide(resumed, copy, call)));
+        int bytes = copy.headers().heldBytes();
+        request.hold(bytes);
+        call.await(() -> {
+            request.hold(-bytes);
+            pause.resume(resumed -> decide(resumed, copy, call));
+        });
         return pause;
     }
 
@@ -77,12 +86,17 @@ final class PluginFilter implements RequestFilter {
         if (result.status() != 0) {
             return respond(request, result);
         }
+        if (copy.escapesCheck(request)) {
+            request.record(responded, name);
+            return AMBIGUOUS;
+        }
         request.record(passed);
         copy.applyTo(request);
         if (call.filter().authenticates()) {
             request.markAuthenticated();
         }
         if (call.filter().seesResponses()) {
+            request.hold(copy.headers().heldBytes());
             request.reviewResponse((head, listener) -> review(request, copy, head, listener));
         }
         return Decision.CONTINUE;
@@ -137,6 +151,7 @@ final class PluginFilter implements RequestFilter {
         if (call.start()) {
             finish.run();
         } else {
+            request.hold(response.headers().heldBytes());
             request.onEnd(unused -> call.abandon(), 0);
             call.await(finish);
         }

@@ -8,6 +8,7 @@ import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.policy.DotSegments;
 import io.millrace.proxy.traffic.policy.QueryParameters;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,8 @@ final class RequestCopy implements FilterRequest {
     private static final Pattern TARGET = Pattern.compile("/[!\"$-~]*");
     private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})|%00");
     private static final Pattern SLASHES = Pattern.compile("//+");
+    /** What backends resolve in different ways, in a decoded path: unusual separators, dot segments and escapes. */
+    private static final Pattern AMBIGUOUS = Pattern.compile("[;\\\\\\x00]|//|/\\.\\.?(?:[/?#]|\\z)|%[0-7]\\p{XDigit}");
 
     private final RequestHead head;
     private final HeaderCopy headers;
@@ -41,6 +44,7 @@ final class RequestCopy implements FilterRequest {
     private @Nullable String newUser;
     private @Nullable String newTarget;
     private @Nullable Map<String, Object> attributes;
+    private volatile boolean readAmbiguousPath;
 
     RequestCopy(Request request) {
         head = request.head().copy();
@@ -51,6 +55,13 @@ final class RequestCopy implements FilterRequest {
         route = request.plan().label();
         claims = request.claims();
         earlierUser = request.user();
+    }
+
+    /** Whether the backend could serve a path that this filter, or the guard of another route, has not checked. */
+    boolean escapesCheck(Request request) {
+        return readAmbiguousPath
+                || (newTarget != null
+                        && request.owner().isGuarded(new OwnPath(OwnPath.Kind.TARGET, pathOf(newTarget))));
     }
 
     /** Call it after the headers are frozen. */
@@ -126,7 +137,14 @@ final class RequestCopy implements FilterRequest {
 
     @Override
     public String path() {
-        String decoded = unescape(pathOf(target()).replace("+", "%2B"));
+        String written = pathOf(target());
+        String decoded = unescape(written.replace("+", "%2B"));
+        if (!written.contains("%2F")
+                && !written.contains("%2f")
+                && !AMBIGUOUS.matcher(decoded).find()) {
+            return fromUtf8(decoded);
+        }
+        readAmbiguousPath = true;
         // DotSegments reads escapes, and must not decode a second time.
         byte[] merged =
                 SLASHES.matcher(decoded.replace("%", "%25")).replaceAll("/").getBytes(ISO_8859_1);
@@ -138,6 +156,7 @@ final class RequestCopy implements FilterRequest {
         return Stream.of(target().split("\\?", 2))
                 .skip(1)
                 .flatMap(query -> Stream.of(query.split("&", -1)))
+                .filter(parameter -> !parameter.isEmpty())
                 .map(parameter -> parameter.split("=", 2))
                 .filter(pair -> fromUtf8(unescape(pair[0])).equals(name))
                 .map(pair -> pair.length == 1 ? "" : fromUtf8(unescape(pair[1])))

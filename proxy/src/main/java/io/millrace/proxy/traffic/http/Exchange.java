@@ -576,10 +576,13 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             downstream.abortAnswer(failure);
             return;
         }
+        if (responder.inReview() && (failure == Failure.FILTER_FAILED || failure == Failure.REQUEST_TIMEOUT)) {
+            recorder.outcome.leavePool();
+        }
         recorder.failed(failure, phase(), false);
         state = State.RESPONDING;
         responder.close();
-        if (failure.side() != Side.UPSTREAM || failure == Failure.REQUEST_TIMEOUT) {
+        if ((failure.side() != Side.UPSTREAM && failure != Failure.NO_ROUTE) || failure == Failure.REQUEST_TIMEOUT) {
             // These errors cannot wait: they end a connection, free resources or have no time left.
             request.takeReviews();
         }
@@ -591,7 +594,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void abandon(Failure failure) {
         if (state != State.IDLE) {
             reportClientGone();
-            recorder.failed(failure, phase(), answering() || state == State.RESPONDING);
+            boolean held = responder.inReview();
+            if (held) {
+                recorder.outcome.leavePool();
+            }
+            recorder.failed(failure, phase(), !held && (answering() || state == State.RESPONDING));
             end(false);
         }
     }
@@ -731,7 +738,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (interception != null) {
             interception.addTo(footprint);
         }
-        footprint.add(recorder.heldBytes() + tap.heldBytes() + responder.heldBytes());
+        footprint.add(request.heldBytes() + recorder.heldBytes() + tap.heldBytes() + responder.heldBytes());
         backend.addTo(footprint);
     }
 

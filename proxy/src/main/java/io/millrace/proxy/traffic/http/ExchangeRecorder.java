@@ -376,7 +376,7 @@ final class ExchangeRecorder {
         outcome.failed(why, phase, statusSent, worker.nowNanos());
         endedBy(why.by(), phase);
         requireNonNull(counters.failures().get(why)).increment();
-        if (pool != null && !fetch) {
+        if (pool != null && !fetch && why != Failure.FILTER_FAILED) {
             pool.counters().failures().add(why.word());
             if (why == Failure.UNAVAILABLE) {
                 pool.counters().unavailable().increment();

@@ -115,6 +115,13 @@ final class RequestOutcome {
         }
     }
 
+    /** The pool has done its part, and is not to blame for how the request ends. */
+    void leavePool() {
+        pool = null;
+        endpoint = null;
+        fetch = null;
+    }
+
     void covered(Pool failing) {
         pool = failing;
         cause = Cause.STALE;

@@ -24,10 +24,21 @@ public interface PathChange {
 
     /** Like the other method, for the path of a request. Its segments are first resolved as they were for its route. */
     default boolean write(RequestHead head, TextBuffer out) {
-        byte[] path = head.hasPath() ? resolved(head.bytes(), head.pathStart(), head.pathEnd()) : new byte[] {'/'};
-        return path == null
-                ? write(head.bytes(), head.pathStart(), head.pathEnd(), out)
-                : write(path, 0, path.length, out);
+        return head.hasPath()
+                ? writeResolved(head.bytes(), head.pathStart(), head.pathEnd(), out)
+                : write(new byte[] {'/'}, 0, 1, out);
+    }
+
+    /** The same for the path that would be forwarded, which a filter may have set. */
+    default boolean writeForwarded(RequestHead head, TextBuffer out) {
+        int from = head.requestTargetStart();
+        int to = head.requestPathEnd();
+        return from == to ? write(head, out) : writeResolved(head.requestTargetBytes(), from, to, out);
+    }
+
+    private boolean writeResolved(byte[] bytes, int from, int to, TextBuffer out) {
+        byte[] path = resolved(bytes, from, to);
+        return path == null ? write(bytes, from, to, out) : write(path, 0, path.length, out);
     }
 
     /** Null if there is nothing to resolve. */

@@ -86,6 +86,7 @@ public final class Request {
     private @Nullable List<String> responseCookies;
     private @Nullable EndActions endActions;
     private @Nullable Deque<ResponseReview> reviews;
+    private int heldBytes;
 
     /** The headers from this index on were added by header edits. */
     private int firstEdit;
@@ -140,8 +141,20 @@ public final class Request {
         endActions.add(action, argument);
     }
 
+    /** Counts memory that a policy keeps for this request, until it ends. A negative number releases some earlier. */
+    public void hold(int bytes) {
+        heldBytes += bytes;
+        worker.memory().noteGrowth(Math.max(0, bytes));
+    }
+
+    public int heldBytes() {
+        return heldBytes;
+    }
+
     /** The request is over. A second call does nothing. */
     public void end() {
+        heldBytes = 0;
+        reviews = null;
         if (endActions != null) {
             endActions.run();
         }

@@ -146,18 +146,30 @@ final class Ambiguity<T> {
         }
         int start = request.pathStart();
         String path = new String(request.bytes(), start, request.pathEnd() - start, ISO_8859_1);
+        if (file.kind() == OwnPath.Kind.TARGET) {
+            List<String> readings = PathReadings.of(file.text());
+            return readings.isEmpty()
+                    || conflicts(routes, readings, routed, chosen).stream()
+                            .distinct()
+                            .anyMatch(other -> guards(other, file, path.startsWith("/") ? path : "/", routed, chosen));
+        }
         for (String reading : PathReadings.isPlain(request.bytes(), start, request.pathEnd())
                 ? List.of(path)
                 : PathReadings.of(path)) {
             for (Route<T> other : conflicts(routes, List.of(file.resolve(reading)), routed, chosen)) {
-                if (other != null
-                        && (chosen == null || file.needsMore(other, chosen))
-                        && !alsoMatches(other, reading, routed)) {
+                if (guards(other, file, reading, routed, chosen)) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    private boolean guards(
+            @Nullable Route<T> other, OwnPath file, String requested, RouteRequest routed, @Nullable Route<T> chosen) {
+        return other != null
+                && (chosen == null || file.needsMore(other, chosen))
+                && !alsoMatches(other, requested, routed);
     }
 
     /** If so, the route that has won is an exception from this one, as /login is from a guarded catch-all. */

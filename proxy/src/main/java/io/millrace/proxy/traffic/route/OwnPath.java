@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The path that names a file directly, when a request has led to the file by another one.
  *
- * @param text for a fallback the whole path, otherwise what is appended to the request's
+ * @param text for a fallback or target the whole path, otherwise what is appended to the request's
  */
 @NullMarked
 public record OwnPath(Kind kind, String text) {
@@ -14,7 +14,9 @@ public record OwnPath(Kind kind, String text) {
     public enum Kind {
         SUFFIX,
         INDEX,
-        FALLBACK
+        FALLBACK,
+        /** A filter has set it, so any of its readings may be served. */
+        TARGET
     }
 
     String resolve(String requested) {
@@ -25,7 +27,7 @@ public record OwnPath(Kind kind, String text) {
 
     /** Whether {@code passed} lacks a check with which {@code owner}, the route of this path, guards the file. */
     boolean needsMore(Route<?> owner, Route<?> passed) {
-        return kind == Kind.SUFFIX
+        return (kind == Kind.SUFFIX || kind == Kind.TARGET)
                 ? !passed.checks().containsAll(owner.checks())
                 : !passed.pageChecks().containsAll(owner.pageChecks());
     }

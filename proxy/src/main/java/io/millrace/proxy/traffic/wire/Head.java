@@ -440,6 +440,13 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         filled = length;
     }
 
+    /** Reads the header that was added last like a received one: its credentials may authenticate a whole connection. */
+    public final void noteAddedCredentials() {
+        int last = fieldCount - 1;
+        connectionAuth |=
+                kinds[last].authenticates() && AuthSchemes.connectionBased(bytes, valueStart(last), valueEnd(last));
+    }
+
     // ---- for the subclasses
 
     /** Consumes bytes of the start line and calls {@link #startLineRead} after its LF; returns the offset of the first byte not consumed. */

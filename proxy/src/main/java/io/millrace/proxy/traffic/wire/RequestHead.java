@@ -146,9 +146,14 @@ public final class RequestHead extends Head {
         return rewrittenEnd == 0 ? targetEnd() : rewrittenEnd;
     }
 
+    /** Offset in {@link #requestTargetBytes} after the path. */
+    public int requestPathEnd() {
+        return rewrittenEnd == 0 ? pathEnd() : rewrittenPathEnd;
+    }
+
     /** The path to forward, with its escapes and without the query. */
     public String forwardedPath() {
-        int end = rewrittenEnd == 0 ? pathEnd() : rewrittenPathEnd;
+        int end = requestPathEnd();
         return new String(
                 requestTargetBytes(), requestTargetStart(), end - requestTargetStart(), StandardCharsets.US_ASCII);
     }

@@ -44,7 +44,7 @@ final class RequestFilterIT extends PluginFixture {
         WireRequest seen = forwarded.get(0);
         assertThat(seen.target()).isEqualTo("/t/a?b");
         assertThat(seen.text()).isEqualTo("hi");
-        assertThat(seen.fields().one("X-Tenant")).isEqualTo("was a, b");
+        assertThat(seen.fields().one("X-Tenant")).isEqualTo("was a");
         assertThat(seen.fields().one("Host")).isEqualTo("inner.test");
         assertThat(seen.fields().all("X.Tenant")).isEmpty();
         assertThat(seen.fields().all("X-Secret")).isEmpty();

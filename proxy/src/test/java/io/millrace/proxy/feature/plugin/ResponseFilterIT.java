@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,5 +109,72 @@ final class ResponseFilterIT extends PluginFixture {
                         response.headers().set("X-Seen", response.status() + " " + request.attributes())));
 
         assertThat(get("/").fields().one("X-Seen")).isEqualTo("502 {id=7}");
+    }
+
+    @Test
+    void itSeesTheErrorForAMissingRoute() throws IOException {
+        start(onResponse(false, (request, response) -> response.headers().set("X-Seen", "" + response.status())));
+        millrace.reload(config("match: { path: /a }, pool: app").replace("routes:", "filters: test, routes:"));
+
+        assertThat(get("/").fields().one("X-Seen")).isEqualTo("404");
+    }
+
+    @Test
+    @ExpectedLog("filter test failed")
+    void aHeldResponseThatFailsOrIsLeftDoesNotCountForThePool() throws IOException {
+        CountDownLatch called = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        start(onResponse(false, (request, response) -> {
+            if (request.target().equals("/leaves")) {
+                called.countDown();
+                release.await();
+            } else if (request.target().equals("/fails")) {
+                throw new IOException();
+            }
+        }));
+        try (Http2Client client = Http2Client.connect(millrace.address("web"))) {
+            client.get(1, "/leaves");
+            Await.passed(called);
+            client.frame(Http2Client.RST_STREAM, 1, Http2Client.CANCEL);
+            assertThat(client.get(3, "/fails").answer(3).status()).isEqualTo("500");
+            assertThat(client.get(5, "/").answer(5).status()).isEqualTo("200");
+        }
+        release.countDown();
+
+        assertThat(outcomes("pool", "served")).isEqualTo(1);
+        assertThat(outcomes("listener", "failed")).isEqualTo(1);
+        assertThat(outcomes("pool", "failed")).isZero();
+    }
+
+    private double outcomes(String of, String outcome) {
+        return millrace.metrics()
+                .get("millrace." + of + ".outcomes")
+                .tag("outcome", outcome)
+                .functionCounter()
+                .count();
+    }
+
+    @Test
+    void theLargestEditsFitEveryHead() throws IOException {
+        List<String> names = IntStream.range(0, 200).mapToObj(i -> "x-" + i).toList();
+        String value = "v".repeat(158);
+        start(
+                "pool: app, cache: on, filters: test",
+                context -> new TestFilter(
+                        false,
+                        request -> {
+                            FilterResult own = FilterResult.respond(200, "own");
+                            for (String name : names) {
+                                request.headers().add(name, value);
+                                own = own.withHeader(name, value);
+                            }
+                            return request.target().equals("/own") ? own : FilterResult.proceed();
+                        },
+                        (request, response) ->
+                                names.forEach(name -> response.headers().add(name, value))));
+
+        assertThat(get("/").fields().one("x-199")).isEqualTo(value);
+        assertThat(get("/own").fields().one("x-199")).isEqualTo(value);
+        assertThat(forwarded.get(0).fields().one("x-199")).isEqualTo(value);
     }
 }

@@ -50,7 +50,7 @@ final class Rewrite implements RequestFilter {
     public Decision apply(Request request) {
         RequestHead head = request.head();
         TextBuffer target = TextBuffer.of(request.worker());
-        boolean changed = path != null && head.targetForm() != TargetForm.ASTERISK && path.write(head, target);
+        boolean changed = path != null && head.targetForm() != TargetForm.ASTERISK && path.writeForwarded(head, target);
         if (changed) {
             int pathEnd = 0;
             while (pathEnd < target.length() && target.bytes()[pathEnd] != '?') {
@@ -75,10 +75,10 @@ final class Rewrite implements RequestFilter {
 
     private static void appendQuery(RequestHead head, boolean hasQuery, TextBuffer target) {
         if (!hasQuery) {
-            target.add(head.bytes(), head.pathEnd(), head.targetEnd());
-        } else if (head.targetEnd() > head.pathEnd() + 1) {
+            target.add(head.requestTargetBytes(), head.requestPathEnd(), head.requestTargetEnd());
+        } else if (head.requestTargetEnd() > head.requestPathEnd() + 1) {
             target.add('&');
-            target.add(head.bytes(), head.pathEnd() + 1, head.targetEnd());
+            target.add(head.requestTargetBytes(), head.requestPathEnd() + 1, head.requestTargetEnd());
         }
     }
 }
