@@ -128,6 +128,17 @@ class ConnectionAuthIT {
                         == count);
     }
 
+    @Test
+    void credentialsFromAHeaderEditAlsoKeepTheConnectionPrivate() throws Exception {
+        a.script(BackendScript.ok("logged in"));
+        String edit = "request-headers: { set: { Authorization: Negotiate YWJj } }";
+        node = TestNode.start(1, Setup.http(List.of(edit), List.of(), a.address()));
+        node.exchange(get("/"));
+        node.exchange(get("/"));
+
+        assertThat(a.connections()).hasSize(2);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -54,9 +54,6 @@ final class HeaderCopy implements Headers {
             }
             if (value != null) {
                 head.add(name, value);
-                if (head instanceof RequestHead) {
-                    head.noteAddedCredentials();
-                }
             }
         }
     }

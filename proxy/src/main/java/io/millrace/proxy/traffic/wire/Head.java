@@ -432,19 +432,16 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         dropped[fieldCount] = false;
         fieldCount++;
         addedFields++;
+        // Credentials from a policy log in a whole connection too.
+        connectionAuth |= name.kind().authenticates()
+                && this instanceof RequestHead
+                && AuthSchemes.connectionBased(b, valueStart, valueEnd);
         b[valueEnd] = Octets.CR;
         b[valueEnd + 1] = Octets.LF;
         b[valueEnd + 2] = Octets.CR;
         b[valueEnd + 3] = Octets.LF;
         length = valueEnd + 4;
         filled = length;
-    }
-
-    /** Reads the header that was added last like a received one: its credentials may authenticate a whole connection. */
-    public final void noteAddedCredentials() {
-        int last = fieldCount - 1;
-        connectionAuth |=
-                kinds[last].authenticates() && AuthSchemes.connectionBased(bytes, valueStart(last), valueEnd(last));
     }
 
     // ---- for the subclasses
