@@ -22,9 +22,9 @@ final class LibraryExamplesIT {
 
     @ParameterizedTest
     @CsvSource({
-        "LIBRARIES.md, HealthExample",
-        "LIBRARIES.md, SessionExample",
-        "LIBRARIES.md, DnsExample",
+        "LIBRARY-HEALTHCHECK.md, HealthExample",
+        "LIBRARY-SESSIONSYNC.md, SessionExample",
+        "LIBRARY-GTM.md, DnsExample",
         "EMBEDDING.md, EmbeddingExample"
     })
     void printsWhatThePageShows(String page, String name, @TempDir Path directory)

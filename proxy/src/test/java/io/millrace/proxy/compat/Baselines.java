@@ -16,7 +16,7 @@ public final class Baselines {
     /** Whether this run records a release. */
     public static final boolean RECORDING = System.getProperty(RECORD) != null;
 
-    private static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
+    static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
 
     /** The baselines of features that a release did not have yet. Any other missing baseline is an error. */
     private static final Map<String, Set<String>> ABSENT = Map.of(

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.healthcheck.Health;
+import io.millrace.plugin.HttpFilter;
+import io.millrace.proxy.Millrace;
+import io.millrace.proxy.MillraceException;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.testing.EveryMeter;
 import io.millrace.sessionsync.clock.HybridClock;
@@ -34,6 +37,21 @@ class CompatibilityIT {
     @Test
     void keepsTheGtmApi() throws IOException {
         assertCompatible("gtm.txt", LibrarySurface.ofLibraryWith(TrafficManager.class));
+    }
+
+    /** One file serves all releases, because it is rewritten only with additions. */
+    @Test
+    void keepsThePluginAndEmbeddingApis() throws IOException {
+        Surface current = LibrarySurface.ofLibraryWith(HttpFilter.class);
+        for (Class<?> type : List.of(Millrace.class, Millrace.Builder.class, MillraceException.class)) {
+            LibrarySurface.describe(type, type.getName(), current);
+        }
+        Path pinned = Baselines.DIRECTORY.resolve("plugin-api.txt");
+        assertThat(pinned).isNotEmptyFile();
+        assertThat(current.breaksSince(Surface.parse(Files.readString(pinned)))).isEmpty();
+        if (Baselines.RECORDING) {
+            Files.writeString(pinned, current.text());
+        }
     }
 
     @Test

@@ -66,7 +66,7 @@ final class TarballIT {
 
     @Test
     void listsTheLicensesOfItsLibraries() {
-        assertThat(home.resolve("THIRD-PARTY-LICENSES")).content().contains("Logback", "BoringSSL");
+        assertThat(home.resolve("THIRD-PARTY-LICENSES")).content().contains("logback-core", "BoringSSL");
     }
 
     @Test

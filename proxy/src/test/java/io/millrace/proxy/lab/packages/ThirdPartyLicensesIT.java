@@ -1,0 +1,36 @@
+package io.millrace.proxy.lab.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.lab.Packages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The list of licenses in the packages follows the dependencies. */
+@Tag("lab")
+final class ThirdPartyLicensesIT {
+    private static final Pattern ROW = Pattern.compile("(?m)^  (\\S+)\\.jar +\\S");
+    private static final Pattern LIBRARY = Pattern.compile("lib/(?!millrace-)(\\S+?)-\\d\\S*\\.jar");
+
+    @Test
+    void listsEachLibraryAndNoOther() throws IOException {
+        String list = Files.readString(Packages.CHECKOUT.resolve("packaging/deb/copyright"));
+        // The manifest is exact, while target/lib keeps the jars of earlier builds.
+        try (JarFile jar = new JarFile("target/millrace-proxy.jar")) {
+            String classPath = jar.getManifest().getMainAttributes().getValue("Class-Path");
+            assertThat(names(ROW, list))
+                    .as("the jars in packaging/deb/copyright")
+                    .isNotEmpty()
+                    .hasSameElementsAs(names(LIBRARY, classPath));
+        }
+    }
+
+    private static List<String> names(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    }
+}
