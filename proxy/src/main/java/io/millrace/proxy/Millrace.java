@@ -2,6 +2,7 @@ package io.millrace.proxy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.plugin.EndpointSourceFactory;
 import io.millrace.plugin.FilterFactory;
 import io.millrace.plugin.HttpFilter;
@@ -10,12 +11,14 @@ import io.millrace.proxy.control.BorrowedFilter;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.client.Problems;
 import io.millrace.proxy.control.report.InForce.BoundListener;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.admin.RunningNode;
 import io.millrace.proxy.node.metrics.MetricMirror;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class Millrace implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Millrace.class);
     private static final String TEXT_NAME = "(text)";
+    private static final Duration THREADS_END = Duration.ofSeconds(3);
 
+    private final ThreadScope threads = ThreadScope.current();
     private final RunningNode running;
     private final @Nullable Path file;
     private final @Nullable MetricMirror mirror;
@@ -58,7 +63,7 @@ public final class Millrace implements AutoCloseable {
                     : MetricMirror.start(
                             running.node().context(), running.node().meters(), registry);
         } catch (RuntimeException | Error failure) {
-            close();
+            stop();
             throw failure;
         }
     }
@@ -129,11 +134,13 @@ public final class Millrace implements AutoCloseable {
     private void apply(String name, ConfigReader.Result read) {
         synchronized (lifeCycle) {
             requireOpen();
-            try {
-                running.reloads().reloadOrThrow(read);
-            } catch (ConfigChangeException refused) {
-                throw MillraceException.of(name, refused);
-            }
+            threads.run(() -> {
+                try {
+                    running.reloads().reloadOrThrow(read);
+                } catch (ConfigChangeException refused) {
+                    throw MillraceException.of(name, refused);
+                }
+            });
             if (mirror != null) {
                 mirror.update();
             }
@@ -158,7 +165,8 @@ public final class Millrace implements AutoCloseable {
 
     /**
      * Shuts the node down gracefully, as {@code node.shutdown-delay} and {@code node.shutdown-grace} say, and returns
-     * when it has stopped. An interrupt ends the open connections at once. Further calls only wait for the first.
+     * when its threads have ended. An interrupt ends the open connections at once.
+     * Further calls only wait for the first.
      */
     @Override
     public void close() {
@@ -166,12 +174,26 @@ public final class Millrace implements AutoCloseable {
             if (closed) {
                 return;
             }
-            try (running;
-                    mirror) {
-                running.shutDown();
+            try {
+                threads.run(this::stop);
             } finally {
                 closed = true;
+                awaitEnd(threads);
             }
+        }
+    }
+
+    private void stop() {
+        try (running;
+                mirror) {
+            running.shutDown();
+        }
+    }
+
+    private static void awaitEnd(ThreadScope threads) {
+        List<String> left = threads.awaitEnd(THREADS_END, NanoClock::now);
+        if (!left.isEmpty()) {
+            LOG.warn("the node has stopped, but these threads still run: {}", left);
         }
     }
 
@@ -235,6 +257,16 @@ public final class Millrace implements AutoCloseable {
             ConfigReader.Valid read = read();
             read.warnings().forEach(warning -> LOG.warn("{}", warning));
             LOG.info("starting an embedded node: it handles no signals, and millrace upgrade cannot replace it");
+            ThreadScope threads = new ThreadScope();
+            try {
+                return threads.call(() -> start(read));
+            } catch (RuntimeException | Error failure) {
+                awaitEnd(threads);
+                throw failure;
+            }
+        }
+
+        private Millrace start(ConfigReader.Valid read) {
             try {
                 return new Millrace(RunningNode.start(file, read, Inheritance.none(), supplied), file, registry);
             } catch (NodeStartException refused) {

@@ -19,8 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +40,6 @@ final class EmbeddingHost implements EndpointSourceFactory {
         return List::of;
     }
 
-    /** The argument is a pattern for what else may be left. */
     public static void main(String[] args) throws IOException {
         // The JDK keeps a socket from its first use of one.
         SocketChannel.open().close();
@@ -55,6 +52,7 @@ final class EmbeddingHost implements EndpointSourceFactory {
         try {
             builder.file(Path.of("failing.yaml")).start();
         } catch (MillraceException expected) {
+            System.out.println("left: " + leftSince(before));
             System.out.println("failed: " + expected.getMessage());
         }
         Millrace other = builder.file(Path.of("other.yaml")).start();
@@ -67,9 +65,9 @@ final class EmbeddingHost implements EndpointSourceFactory {
             System.out.println("admin=" + millrace.adminAddress().getPort() + "\nserving");
             System.in.readAllBytes();
         }
+        System.out.println("left: " + leftSince(before));
         LoggerFactory.getLogger("host").info("still logging");
         System.out.println("metrics left: " + registry.getMeters().size());
-        System.out.println("left: " + leftSince(before, NOT_OURS + "|" + args[0]));
     }
 
     /** Reports metrics of one name whose types or tag keys differ. */
@@ -87,17 +85,10 @@ final class EmbeddingHost implements EndpointSourceFactory {
         return registry;
     }
 
-    /** Gives up before the ten seconds after which an executor that nobody closed would end its threads. */
-    private static Set<String> leftSince(Set<String> before, String allowed) throws IOException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(7);
-        while (true) {
-            Set<String> left = state();
-            left.removeIf(each -> before.contains(each) || each.matches(allowed));
-            if (left.isEmpty() || System.nanoTime() - deadlineNanos > 0) {
-                return left;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
+    private static Set<String> leftSince(Set<String> before) throws IOException {
+        Set<String> left = state();
+        left.removeIf(each -> before.contains(each) || each.matches(NOT_OURS));
+        return left;
     }
 
     private static Set<String> state() throws IOException {

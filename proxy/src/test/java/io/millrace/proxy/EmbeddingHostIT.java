@@ -44,6 +44,7 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -101,10 +102,6 @@ final class EmbeddingHostIT {
               - { name: tls, tls: { certificate: node.pem, key: node.key, ca: ca.pem }, endpoints: [ "127.0.0.1:%3$d" ] }
               - { name: udp, health-check: off, endpoints: [ "127.0.0.1:%2$d" ] }
             """;
-
-    /** What the manual lists for a cluster and for the DNS server. */
-    private static final String KEPT_BY_LIBRARIES =
-            "thread JNA Cleaner|file .*/ffi.*|property (jna|jnidispatch|jgroups)\\..*";
 
     private static final String CLUSTER = """
             gtm:
@@ -182,11 +179,7 @@ final class EmbeddingHostIT {
     void servesAndLeavesTheJvmAsItWas(Path javaHome, boolean full) throws Exception {
         writeConfiguration(full ? CLUSTER : "");
         Process host = new ProcessBuilder(
-                        javaHome.resolve("bin/java").toString(),
-                        "-cp",
-                        classPath(full),
-                        EmbeddingHost.class.getName(),
-                        full ? KEPT_BY_LIBRARIES : "")
+                        javaHome.resolve("bin/java").toString(), "-cp", classPath(full), EmbeddingHost.class.getName())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
@@ -202,8 +195,8 @@ final class EmbeddingHostIT {
             host.destroyForcibly();
         }
         assertThat(output().lines().filter(line -> line.matches("(clash|left|metrics left): .*|HOST ERROR.*")))
-                .containsExactly("metrics left: 0", "left: []");
-        assertThat(output()).containsPattern("failed: .*cannot bind");
+                .containsExactly("left: []", "left: []", "metrics left: 0");
+        assertThat(output()).containsPattern("failed: .*cannot bind").doesNotContain("threads still run");
         assertThat(output().contains("HOST INFO still logging"))
                 .as(this::output)
                 .isEqualTo(full);
@@ -344,5 +337,38 @@ final class EmbeddingHostIT {
         assertThat(Arrays.mismatch(response.body(), expected))
                 .as("first wrong byte of %s", response)
                 .isEqualTo(-1);
+    }
+
+    @Test
+    void aProgramThatStartsANodeItselfGetsTheLogOfTheCommandLine() throws Exception {
+        write("Direct.java", """
+                import io.millrace.proxy.config.ConfigReader;
+                import io.millrace.proxy.node.Node;
+                class Direct {
+                    public static void main(String[] args) throws Exception {
+                        var read = (ConfigReader.Valid) ConfigReader.read("a.yaml", args[0]);
+                        var node = Node.start(read.config());
+                        System.in.read();
+                        node.stop(java.time.Duration.ZERO);
+                    }
+                }
+                """);
+        Process host = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        classPath(true),
+                        "Direct.java",
+                        "listeners: [ { name: a, bind: '127.0.0.1:0', protocol: http, routes: [ { respond: { body: a } } ] } ]")
+                .directory(directory.toFile())
+                .redirectError(directory.resolve("output").toFile())
+                .start();
+        try {
+            Await.until(Duration.ofMinutes(1), this::output, () -> output().contains("INFO"));
+            host.getOutputStream().close();
+            assertThat(host.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(host.getInputStream()).isEmpty();
+        } finally {
+            host.destroyForcibly();
+        }
     }
 }

@@ -18,6 +18,7 @@ import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -271,5 +272,47 @@ final class MillraceIT {
         }
 
         assertThat(calls).containsExactly("request");
+    }
+
+    @Test
+    void nodesWithCertificatesInDifferentPlacesUseTheSameTagKeys() throws IOException {
+        Certificates.write(directory, "a", Certificates.ecdsa("localhost"));
+        String files = "{ certificate: %1$s/a.pem, key: %1$s/a.key }".formatted(directory);
+        MeterRegistry registry = new SimpleMeterRegistry();
+        Millrace.Builder builder = Millrace.builder().yaml(responding("one")).registry(registry);
+        try (Millrace first = builder.start();
+                Millrace second = builder.start()) {
+            first.reload(responding("one").replace("http,", "https, tls: { certificates: " + files + " },"));
+            second.reload(relaying(1).replace("off,", "off, tls: " + files + ","));
+
+            assertThat(registry.get("millrace.tls.certificate.left.seconds")
+                            .tagKeys("listener", "pool", "section")
+                            .gauges())
+                    .hasSize(2);
+        }
+    }
+
+    @Test
+    @ExpectedLog("NAME_LOST|POOL_EMPTY")
+    void aNameThatNeverResolvedRaisesItsAlarmAndCloseEndsTheCall() throws IOException {
+        try (DatagramSocket silentDns = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                ServerSocket webhook = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            webhook.setSoTimeout(10_000);
+            Millrace millrace =
+                    start(responding("one") + """
+                      - { name: db, bind: "127.0.0.1:0", protocol: tcp, pool: db }
+                    pools: [ { name: db, endpoints: [ "gone.test.:80" ] } ]
+                    dns: { servers: [ "127.0.0.1:%d" ], timeout: 100ms }
+                    alarms: [ { name: hook, on: name-lost, timeout: 1m, webhook: "http://127.0.0.1:%d/" } ]
+                    """.formatted(silentDns.getLocalPort(), webhook.getLocalPort()));
+            try (Socket call = webhook.accept()) {
+                call.setSoTimeout(10_000);
+                assertThat(call.getInputStream().read()).isEqualTo('P');
+                millrace.close();
+                assertThat(call.getInputStream().readAllBytes()).asString().contains("HTTP/1.1");
+            } finally {
+                millrace.close();
+            }
+        }
     }
 }

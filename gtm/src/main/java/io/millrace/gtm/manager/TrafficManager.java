@@ -21,6 +21,7 @@ import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckerCounts;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -216,7 +217,8 @@ public final class TrafficManager implements AutoCloseable {
             return true;
         });
         if (watcher == null && !(hostNames.isEmpty() && config.geoFiles().isEmpty())) {
-            watcher = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("millrace-gtm-files", true));
+            watcher = Executors.newSingleThreadScheduledExecutor(
+                    ThreadScope.current().track(new DefaultThreadFactory("millrace-gtm-files", true)));
             var unusedTask = watcher.scheduleWithFixedDelay(
                     this::checkFiles, watchIntervalMillis, watchIntervalMillis, TimeUnit.MILLISECONDS);
         }

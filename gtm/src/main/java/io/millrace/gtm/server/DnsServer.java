@@ -1,6 +1,7 @@
 package io.millrace.gtm.server;
 
 import io.millrace.gtm.zone.Zones;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.netty.channel.ChannelException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -123,7 +124,8 @@ public final class DnsServer implements AutoCloseable {
         if (loop == null) {
             loop = new ServerLoop(nativeTransport);
         }
-        int batchedThreads = nativeTransport && Libc.AVAILABLE ? udpThreads : 0;
+        // JNA keeps a thread and a file descriptor for the life of the JVM.
+        int batchedThreads = nativeTransport && !ThreadScope.current().embedded() && Libc.AVAILABLE ? udpThreads : 0;
         AddressPorts binding = new AddressPorts(
                 address, virtual, new AddressPorts.Serving(loop, connections, batchedThreads, udpThreadFactory));
         added.add(binding);

@@ -1,12 +1,12 @@
 package io.millrace.gtm.server;
 
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -33,18 +33,19 @@ import org.jspecify.annotations.NullMarked;
 final class ServerLoop {
 
     private final boolean epoll;
-    private final EventLoopGroup group;
+    private final EventLoop loop;
 
     ServerLoop(boolean nativeTransport) {
         epoll = nativeTransport && Epoll.isAvailable();
-        group = new MultiThreadIoEventLoopGroup(
-                1,
-                new DefaultThreadFactory("millrace-dns", true),
+        // The shutdown of a group would start the thread of GlobalEventExecutor.
+        loop = new SingleThreadIoEventLoop(
+                null,
+                ThreadScope.current().track(new DefaultThreadFactory("millrace-dns", true)),
                 epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
     EventLoop eventLoop() {
-        return group.next();
+        return loop;
     }
 
     Channel newServerChannel(InetSocketAddress address) {
@@ -109,7 +110,7 @@ final class ServerLoop {
     }
 
     void shutDown() {
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
     private static SocketProtocolFamily family(InetSocketAddress address) {

@@ -211,5 +211,6 @@ public final class Alarms implements Journal.Listener {
         thread.shutdown();
         programs.stop();
         webhookThreads.shutdownNow();
+        http.stopLingering();
     }
 }

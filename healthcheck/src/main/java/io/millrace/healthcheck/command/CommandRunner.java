@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.command;
 
+import io.millrace.healthcheck.thread.ThreadScope;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -48,11 +49,16 @@ public final class CommandRunner {
         AtomicInteger number = new AtomicInteger();
         threads =
                 new ThreadPoolExecutor(
-                        atOnce, atOnce, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waiting), task -> {
+                        atOnce,
+                        atOnce,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(waiting),
+                        ThreadScope.current().track(task -> {
                             Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
                             thread.setDaemon(true);
                             return thread;
-                        }) {
+                        })) {
                     @Override
                     protected void terminated() {
                         removeExitHook();

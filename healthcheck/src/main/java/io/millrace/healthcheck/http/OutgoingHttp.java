@@ -1,12 +1,12 @@
 package io.millrace.healthcheck.http;
 
 import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.healthcheck.thread.ThreadScope;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.security.cert.Certificate;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +40,7 @@ public final class OutgoingHttp {
             Duration connectTimeout) {}
 
     private final Map<Server, Connections> servers = new HashMap<>();
+    private boolean lingering = true;
 
     /**
      * Begins a GET request.
@@ -56,10 +57,16 @@ public final class OutgoingHttp {
         return new OutgoingRequest(this, message, timeout, maxBytes);
     }
 
+    /** Closes the idle connections now, and from now on every other one as soon as its server has no request. */
+    public synchronized void stopLingering() {
+        lingering = false;
+        List.copyOf(servers.values()).forEach(connections -> connections.closeIfUnusedSince(connections.acquired));
+    }
+
     /** The caller must {@link Connections#release} the result once. */
     synchronized Connections acquire(Server server) {
         Connections connections = servers.computeIfAbsent(server, Connections::new);
-        connections.users++;
+        connections.acquired++;
         return connections;
     }
 
@@ -71,7 +78,9 @@ public final class OutgoingHttp {
                 OnDemandThread.pool("millrace-http", THREADS_PER_SERVER, Integer.MAX_VALUE);
         private final ThreadGroup selectorGroup = Thread.currentThread().getThreadGroup();
         private final Server server;
-        private int users;
+        private final ThreadScope scope = ThreadScope.current();
+        private long acquired;
+        private long released;
 
         private Connections(Server server) {
             this.server = server;
@@ -89,23 +98,28 @@ public final class OutgoingHttp {
         }
 
         void release() {
-            var unused = timer.schedule(this::closeIfUnused, LINGER_SECONDS, TimeUnit.SECONDS);
+            synchronized (OutgoingHttp.this) {
+                long requests = ++released;
+                var unused = timer.schedule(
+                        () -> closeIfUnusedSince(requests), lingering ? LINGER_SECONDS : 0, TimeUnit.SECONDS);
+            }
         }
 
-        private void closeIfUnused() {
+        private void closeIfUnusedSince(long requests) {
             synchronized (OutgoingHttp.this) {
-                if (--users > 0) {
+                if (acquired != requests || released != requests || !servers.remove(server, this)) {
                     return;
                 }
-                servers.remove(server);
             }
             // Java 17 cannot close a client, but its selector thread closes the connections when it is interrupted.
             // If a JDK names that thread otherwise, it ends when the client is garbage-collected.
             String name = client.toString().replaceFirst(".*\\((\\d+)\\)", "HttpClient-$1-SelectorManager");
-            Thread[] all = new Thread[2 * selectorGroup.activeCount()];
-            Arrays.stream(all, 0, selectorGroup.enumerate(all))
-                    .filter(thread -> thread.getName().equals(name))
-                    .forEach(Thread::interrupt);
+            for (Thread thread : ThreadScope.threadsOf(selectorGroup)) {
+                if (thread.getName().equals(name)) {
+                    scope.add(thread);
+                    thread.interrupt();
+                }
+            }
             // No shutdown: the client still submits tasks while it closes.
             threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
             timer.shutdown();

@@ -1,11 +1,13 @@
 package io.millrace.healthcheck.thread;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Executors whose daemon threads start with the first task and end when idle, so an unused one costs no thread. */
@@ -36,19 +38,19 @@ public final class OnDemandThread {
         return pool;
     }
 
-    /** A {@link #pool} for the whole JVM. Nothing shuts it down, so its threads end after one idle second. */
-    public static ThreadPoolExecutor sharedPool(String name, int threads, int maxQueued) {
-        ThreadPoolExecutor pool = pool(name, threads, maxQueued);
-        pool.setKeepAliveTime(1, TimeUnit.SECONDS);
-        return pool;
+    /** An executor for a static field. Each task runs in a {@link #pool} of its caller's {@link ThreadScope}. */
+    public static Executor sharedPool(String name, int threads, int maxQueued) {
+        Supplier<ThreadPoolExecutor> kind = () -> pool(name, threads, maxQueued);
+        return task -> ThreadScope.current().sharedPool(kind).execute(task);
     }
 
+    /** Its threads belong to the caller's {@link ThreadScope}. */
     public static ThreadFactory daemons(String name) {
-        return task -> {
+        return ThreadScope.current().track(task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
-        };
+        });
     }
 
     /** Runs the tasks that are due, for a few seconds at most, and drops those that are not. */

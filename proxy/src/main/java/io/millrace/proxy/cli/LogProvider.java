@@ -35,6 +35,7 @@ public final class LogProvider implements SLF4JServiceProvider {
     public void initialize() {
         // A plug-in's own SLF4J reads the same property, and cannot load this class.
         System.clearProperty("slf4j.provider");
+        ProcessLog.takeOver();
         context.setName("millrace");
         context.setMDCAdapter(diagnostics);
         LogSetup.start(context);

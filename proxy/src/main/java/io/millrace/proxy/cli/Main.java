@@ -1,7 +1,6 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.net.loop.SystemCall;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +43,6 @@ public final class Main {
         System.setProperty("io.netty.channel.epoll.epollWaitThreshold", "0");
         // The nesting limit for keys and PKCS#12 files. Its default is 64.
         System.setProperty("org.bouncycastle.asn1.max_cons_depth", "32");
-        SystemCall.enable();
     }
 
     private static PrintWriter out() {

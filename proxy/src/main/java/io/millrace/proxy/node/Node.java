@@ -279,6 +279,8 @@ public final class Node {
         cookieSecret.storeIfUsed(next);
         Snapshot before = snapshot;
         List<PoolConfig> poolsBefore = poolsInForce;
+        // The first lookup of a name can already raise an alarm.
+        health.applyAlarms(next.alarms());
         poolsInForce = hostNames.apply(next.names(), features.pools(next));
         Pools nextPools = before.pools()
                 .next(poolsInForce, next.node().zone(), material.tls().pools(), material.cookieSecrets(), nextSessions);
@@ -619,6 +621,7 @@ public final class Node {
             cluster.close();
         }
         features.all().forEach(FeaturePart::onStopped);
+        features.http().stopLingering();
         logs.close();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.sessionsync.engine;
 
 import java.io.DataInput;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ import org.jgroups.protocols.pbcast.JoinRsp;
 import org.jgroups.protocols.pbcast.NakAckHeader2;
 import org.jgroups.protocols.pbcast.STABLE;
 import org.jgroups.util.Digest;
+import org.jgroups.util.ObjectInputStreamWithClassloader;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.SizeStreamable;
 
@@ -66,12 +68,12 @@ final class KnownTypes extends MessageFactory {
     private KnownTypes() {}
 
     /** Has the library refuse all types but those that are needed, from now on. */
-    static void allowNoOthers() {
-        System.setProperty("jgroups.deserialization.filter", "!*");
+    static synchronized void allowNoOthers() {
         for (short type = 0; type < creators.length; type++) {
             creators[type] = creatorOrNull(type);
         }
         try {
+            refuseSerializedObjects();
             Field byNumber = ClassConfigurator.class.getDeclaredField("magicMap");
             byNumber.setAccessible(true);
             Supplier<?>[] known = (Supplier<?>[]) byNumber.get(null);
@@ -85,6 +87,17 @@ final class KnownTypes extends MessageFactory {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "another version of the cluster library, whose types cannot be told apart", e);
+        }
+    }
+
+    /** The library reads the property once. If it stayed set, it would also bind a copy in another class loader. */
+    private static void refuseSerializedObjects() throws IllegalAccessException {
+        String key = "jgroups.deserialization.filter";
+        String before = System.setProperty(key, "!*");
+        try {
+            MethodHandles.lookup().ensureInitialized(ObjectInputStreamWithClassloader.class);
+        } finally {
+            System.getProperties().compute(key, (same, ours) -> before);
         }
     }
 

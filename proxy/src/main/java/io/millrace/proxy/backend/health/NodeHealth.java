@@ -112,7 +112,7 @@ public final class NodeHealth implements AutoCloseable {
      * @param called who is called when something changes
      */
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
-        alarms.apply(alarmsStopped ? List.of() : called);
+        applyAlarms(called);
         network.forgetTrust(null);
         applying.accept(
                 pools,
@@ -125,6 +125,11 @@ public final class NodeHealth implements AutoCloseable {
                                 pool.samplerOrNull()))
                         .toList());
         shown = read();
+    }
+
+    /** Replaces only the alarms. */
+    public synchronized void applyAlarms(List<Alarm> called) {
+        alarms.apply(alarmsStopped ? List.of() : called);
     }
 
     /** Keeps events from the alarms until {@link #raiseHeldAlarms}. Call it before the first event. */

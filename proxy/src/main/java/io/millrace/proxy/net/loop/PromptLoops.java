@@ -1,12 +1,15 @@
 package io.millrace.proxy.net.loop;
 
-import io.netty.channel.IoEventLoop;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.Executor;
+import io.netty.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Event loops that end as soon as they are told to and have closed what is registered with them.
@@ -15,37 +18,46 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Why: with a quiet time Netty sleeps 100 ms for each loop whose last task was within it, and with none it may leave a
  * loop without closing its channels, when the order to stop arrives between the two looks it takes for one. Here a loop
- * turns once more after it has seen the order, and closes its channels in that turn.
+ * turns once more after it has seen the order, and closes its channels in that turn. They form no Netty group,
+ * because its shutdown starts the thread of {@code GlobalEventExecutor}, which lingers for a second.
  */
-final class PromptLoops extends MultiThreadIoEventLoopGroup implements AutoCloseable {
+final class PromptLoops implements AutoCloseable {
 
     private static final long LONGEST_END_MILLIS = 1000;
 
+    private final List<PromptLoop> loops = new ArrayList<>();
+    private final AtomicInteger turn = new AtomicInteger();
+
     PromptLoops(int count, String threadName, Transport transport) {
-        super(count, new DefaultThreadFactory(threadName, false), transport.ioHandlerFactory());
+        ThreadFactory threads = ThreadScope.current().track(new DefaultThreadFactory(threadName, false));
+        IoHandlerFactory handlers = transport.ioHandlerFactory();
+        try {
+            while (loops.size() < count) {
+                loops.add(new PromptLoop(threads, handlers));
+            }
+        } catch (RuntimeException failure) {
+            close();
+            throw new IllegalStateException("cannot create an event loop", failure);
+        }
     }
 
-    @Override
-    protected IoEventLoop newChild(Executor executor, IoHandlerFactory ioHandlerFactory, Object... none) {
-        return new PromptLoop(this, executor, ioHandlerFactory);
-    }
-
-    @Override
-    public SingleThreadIoEventLoop next() {
-        return (SingleThreadIoEventLoop) super.next();
+    SingleThreadIoEventLoop next() {
+        return loops.get(Math.floorMod(turn.getAndIncrement(), loops.size()));
     }
 
     /** Closes what is registered, runs the tasks that are waiting and waits for the threads to end. */
     @Override
     public void close() {
-        shutdownGracefully(0, LONGEST_END_MILLIS, TimeUnit.MILLISECONDS).syncUninterruptibly();
+        List<Future<?>> ends = new ArrayList<>();
+        loops.forEach(loop -> ends.add(loop.shutdownGracefully(0, LONGEST_END_MILLIS, TimeUnit.MILLISECONDS)));
+        ends.forEach(Future::awaitUninterruptibly);
     }
 
     private static final class PromptLoop extends SingleThreadIoEventLoop {
         private boolean orderSeen;
 
-        PromptLoop(PromptLoops parent, Executor executor, IoHandlerFactory ioHandlerFactory) {
-            super(parent, executor, ioHandlerFactory);
+        PromptLoop(ThreadFactory threads, IoHandlerFactory ioHandlerFactory) {
+            super(null, threads, ioHandlerFactory);
         }
 
         @Override

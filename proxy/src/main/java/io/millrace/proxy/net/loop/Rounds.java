@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.loop;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,8 +29,7 @@ public final class Rounds {
         this.work = work;
         this.shortestSleepNanos = shortestSleepNanos;
         this.longestSleepNanos = longestSleepNanos;
-        this.thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+        this.thread = OnDemandThread.daemons(name).newThread(this::run);
     }
 
     public void start() {

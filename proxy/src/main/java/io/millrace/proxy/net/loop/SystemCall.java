@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.loop;
 
+import io.millrace.healthcheck.thread.ThreadScope;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Array;
 import java.util.Optional;
@@ -30,8 +31,6 @@ public enum SystemCall {
     /** Completes with null where there is none. */
     private static final CompletableFuture<MethodHandle> SYSCALL = new CompletableFuture<>();
 
-    private static volatile boolean enabled;
-
     private final long x86Number;
     private final long armNumber;
 
@@ -40,18 +39,18 @@ public enum SystemCall {
         this.armNumber = armNumber;
     }
 
-    /** Lets {@link #tryPrepare} load JNA, which keeps a thread and a file descriptor for the life of the JVM. */
-    public static void enable() {
-        enabled = true;
-    }
-
     /**
-     * Has calls be prepared if they are enabled, and returns whether they can be made by now. Does not wait.
+     * Has calls be prepared, and returns whether they can be made by now. Does not wait.
      *
      * <p>Why: Java needs 0.1 to 0.5 s of processor time to prepare them, so a thread of its own does that, when this is first asked.
      */
     public static boolean tryPrepare() {
-        if (enabled && !SOUGHT.get() && SOUGHT.compareAndSet(false, true)) {
+        // JNA keeps a thread and a file descriptor for the life of the JVM.
+        return !ThreadScope.current().embedded() && prepare();
+    }
+
+    private static boolean prepare() {
+        if (!SOUGHT.get() && SOUGHT.compareAndSet(false, true)) {
             Thread seeker = new Thread(SystemCall::seek, "millrace-system-calls");
             seeker.setDaemon(true);
             seeker.start();
@@ -61,8 +60,7 @@ public enum SystemCall {
 
     /** Waits until it is known whether calls can be made, and returns that. Threading: no event loop. */
     public static boolean awaitReady() {
-        enable();
-        return tryPrepare() || SYSCALL.join() != null;
+        return prepare() || SYSCALL.join() != null;
     }
 
     /** Makes the call, once they are prepared; what it does not take is 0. Returns what the kernel does, and -1 for each of its errors. */

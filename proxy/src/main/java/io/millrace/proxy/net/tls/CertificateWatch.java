@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
@@ -44,8 +45,8 @@ public final class CertificateWatch implements AutoCloseable {
     private final LongAdder reread = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final LongAdder unstapled = new LongAdder();
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "millrace-certificates"));
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, ThreadScope.current().track(task -> new Thread(task, "millrace-certificates")));
     private boolean started;
     private long judgedNanos = NanoClock.now();
 

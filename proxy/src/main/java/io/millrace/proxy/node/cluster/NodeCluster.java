@@ -1,5 +1,6 @@
 package io.millrace.proxy.node.cluster;
 
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.backend.session.PoolTables;
 import io.millrace.proxy.config.ClusterConfig;
@@ -126,11 +127,13 @@ public final class NodeCluster implements AutoCloseable {
                 tls == null ? " without TLS" : "",
                 cluster.peers().size());
         AtomicReference<Long> firstAuthority = new AtomicReference<>();
-        Replication replication = starter.start(engine, settings, cluster.peers(), said -> {
+        Consumer<ControlRecord> onControl = said -> {
             if (said.kind() == ControlRecord.KEY) {
                 firstAuthority.set(said.value());
             }
-        });
+        };
+        Replication replication =
+                ThreadScope.current().startLibrary(() -> starter.start(engine, settings, cluster.peers(), onControl));
         if (tls != null) {
             tls.engine(replication::renew);
         }

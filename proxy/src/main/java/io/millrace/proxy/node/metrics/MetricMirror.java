@@ -35,6 +35,9 @@ public final class MetricMirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricMirror.class);
     private static final String NODE_TAG = "millrace.node";
 
+    /** An expiry gauge has one of these, and another node in the registry may have another. */
+    private static final Tags FILE_OWNERS = Tags.of("listener", "", "pool", "", "section", "");
+
     private final NodeContext node;
     private final MeterRegistry target;
     private final String label;
@@ -92,7 +95,9 @@ public final class MetricMirror implements AutoCloseable {
                 .collect(Collectors.groupingBy(meter -> meter.getId().getName()));
         for (List<Meter> family : families.values()) {
             // Prometheus registries refuse metrics of one name whose tag keys differ.
+            boolean expiry = family.get(0).getId().getName().matches("millrace\\.tls\\.\\w+\\.left\\.seconds");
             Tags blanks = Tags.of(NODE_TAG, label)
+                    .and(expiry ? FILE_OWNERS : Tags.empty())
                     .and(family.stream()
                             .flatMap(meter -> meter.getId().getTags().stream())
                             .map(tag -> Tag.of(tag.getKey(), ""))
