@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** The program of {@link EmbeddingHostIT}. It serves until its input ends, and then prints what the nodes left behind. */
 final class EmbeddingHost implements EndpointSourceFactory {
     /** What the JDK keeps for the whole process once anybody has used it. */
-    private static final String NOT_OURS = "thread (process reaper|ForkJoinPool.commonPool|CompletableFutureDelay).*"
+    private static final String NOT_OURS = "thread (process reaper|ForkJoinPool.commonPool-worker).*"
             + "|file .*(\\.jar|/lib/modules|/dev/u?random)|property user.timezone.*";
 
     private EmbeddingHost() {}

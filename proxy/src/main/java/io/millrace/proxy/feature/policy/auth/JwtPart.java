@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -106,9 +106,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
         // A starting node refuses clients meanwhile, instead of making their tokens wait.
         List<WatchedKeys> awaited = node.serving() || node.inheritance().waiting() ? restored : added;
         awaited.forEach(WatchedKeys::refresh);
-        CompletableFuture.allOf(awaited.stream().map(WatchedKeys::pendingRead).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, FIRST_READ_SECONDS, TimeUnit.SECONDS)
-                .join();
+        awaitReads(awaited);
         Runnable commit = () -> {
             keepOnly(sources);
             mismatches
@@ -331,5 +329,18 @@ final class JwtPart implements FeaturePart, UpgradePart {
     @Override
     public void close() {
         keepOnly(Set.of());
+    }
+
+    /** Not with {@code completeOnTimeout}, whose timer thread would outlive an embedded node. */
+    private static void awaitReads(List<WatchedKeys> keys) {
+        CountDownLatch read = new CountDownLatch(keys.size());
+        for (WatchedKeys each : keys) {
+            var unused = each.pendingRead().whenComplete((none, failure) -> read.countDown());
+        }
+        try {
+            read.await(FIRST_READ_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
