@@ -67,6 +67,9 @@ final class ForwardedService {
     /** The settings of the rules that this process has installed. */
     private volatile @Nullable Binding enforced;
 
+    /** The latest settings whose pool had all the endpoints in the table. Guarded by the lock of {@link #steering}. */
+    private @Nullable Binding steered;
+
     private @Nullable AccessConfig formerAccess;
     /** Null if only an earlier process had the service in its configuration. */
     private @Nullable Binding binding;
@@ -131,12 +134,29 @@ final class ForwardedService {
 
     /** Applies the latest health decision. Threading: both forwarding threads. */
     void steer() {
-        attempt(
-                "cannot update the endpoints",
-                () -> steering.follow(() -> {
-                    Forwarder.Wanted next = wanted.get();
-                    return next == null || needsRulesFirst(next.binding()) ? null : next.pool();
-                }));
+        attempt("cannot update the endpoints", () -> {
+            // Read under the lock, so that an older version never overwrites a newer one.
+            synchronized (steering) {
+                Forwarder.Wanted next = wanted.get();
+                if (next != null && !needsRulesFirst(next.binding())) {
+                    steering.follow(next.pool());
+                    if (!next.binding().equals(steered) && steering.decided() && !steering.leadsOutside(next.pool())) {
+                        steered = next.binding();
+                    }
+                }
+            }
+        });
+    }
+
+    /** The list that protects the endpoints in the table; null if it adds nothing to the configured one. */
+    private @Nullable AccessConfig accessOfSteered() {
+        synchronized (steering) {
+            if (steered == null) {
+                return steersToFormerEndpoints() ? Policy.UNKNOWN_ACCESS : null;
+            }
+            AccessConfig access = steered.listener().access();
+            return policy.retired() || Objects.equals(access, policy.access()) ? null : access;
+        }
     }
 
     /** Whether new endpoints could get clients that only the rules in the kernel allow. */
@@ -185,17 +205,9 @@ final class ForwardedService {
                 return;
             }
             if (binding != null && needsRulesFirst(binding)) {
-                if (formerAccess == null && enforced != null) {
-                    formerAccess = enforced.listener().access();
-                } else if (enforced == null && steersToFormerEndpoints()) {
-                    formerAccess = Policy.UNKNOWN_ACCESS;
-                }
                 installRules();
             }
             steer();
-            if (formerAccess != null && !steersToFormerEndpoints()) {
-                formerAccess = null;
-            }
             if (steering.decided() || policy.retired()) {
                 installRules();
             }
@@ -207,6 +219,7 @@ final class ForwardedService {
         while (!installation.hasRules() && fill()) {
             steer();
         }
+        formerAccess = accessOfSteered();
         installation.installRules(policy.withFormerAccess(formerAccess));
         enforced = binding;
         steer();

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -95,12 +94,11 @@ final class Steering {
         return taken;
     }
 
-    /** Applies the latest decision. The pool is read under the lock, so that an older version never overwrites a newer one. */
+    /** Applies the latest decision. */
     @SuppressWarnings("ReferenceEquality") // Equal routings of two versions of a pool can mean different endpoints.
-    synchronized void follow(Supplier<@Nullable Pool> current) throws IOException {
-        Pool pool = current.get();
-        Routing routing = pool == null ? null : pool.decisionOrNull();
-        if (!attached || pool == null || routing == null || routing == applied) {
+    synchronized void follow(Pool pool) throws IOException {
+        Routing routing = pool.decisionOrNull();
+        if (!attached || routing == null || routing == applied) {
             return;
         }
         Placement next = place(pool, routing);

@@ -448,6 +448,36 @@ class ForwardingIT {
     }
 
     @Test
+    void aReloadJustAfterAnEndpointSwitchKeepsTheListOfThoseEndpoints(@TempDir Path unused) throws Exception {
+        List<Service> one = List.of(NAT4);
+        String onlyA = config(one, "ACCESS", "")
+                .replaceAll(", \\{ name: b, .*?\" ] }", "")
+                .replace("timeout: 1s", "timeout: 20s");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, onlyA.replace("ACCESS", "access: { deny: [ 192.0.2.0/24 ] },"));
+            lab.awaitNewClients(one, 'a');
+            // This stops the polls that would notice the switch.
+            lab.part(0).pause(null);
+            lab.backends.get(0).machine.link(false);
+            lab.backends.get(1).machine.link(false);
+            lab.reload(0, onlyA.replace("ACCESS", DENY).replace("0.21", "0.22"));
+            String before = keepers(lab);
+            lab.backends.get(1).machine.link(true);
+            Poll.until(() -> "the switch to b", () -> !keepers(lab).equals(before));
+
+            lab.reload(0, onlyA.replace("ACCESS", ""));
+            lab.connect(one, 1, '!');
+            lab.part(0).resume();
+            lab.backends.get(0).machine.link(true);
+            lab.awaitNewClients(one, 'a');
+        }
+    }
+
+    private static String keepers(ForwardingLab lab) {
+        return lab.hosts.get(0).run("nft list sets").replaceFirst("(?s).*set keepers([^}]*).*", "$1");
+    }
+
+    @Test
     void aRestartOpensNoFormerEndpointToNewlyAllowedClients(@TempDir Path unused) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             lab.start(0, config(TCP, "access: { allow: [ 192.0.2.0/24 ] },", ""));

@@ -39,7 +39,7 @@ class SteeringIT {
                 Pool pool = pools.get(services.indexOf(service));
                 pool.route(new Routing(NORMAL, List.of(new Routing.Lane(1, 1, new int[] {1}, new int[] {1}))));
 
-                steering.follow(() -> pool);
+                steering.follow(pool);
                 assertThat(marksIn(table)).hasSize(2);
                 lab.connect(List.of(service), 20, 'b');
 
