@@ -48,7 +48,9 @@ final class RouteIds {
                 .filter(text -> !text.isEmpty())
                 .toList();
         String bypass = cache.bypass().isEmpty() ? "" : "\n" + cache.bypass();
-        byte[] text = (listener + "\n" + route.match() + "\n" + edits + bypass).getBytes(UTF_8);
+        // Unused components that 0.3.0 lacks are left out, so that its entries keep their IDs in an upgrade.
+        String match = route.match().toString().replace(", raw=[], file=null", "");
+        byte[] text = (listener + "\n" + match + "\n" + edits + bypass).getBytes(UTF_8);
         return Sha256.hex(text).substring(0, 32);
     }
 }
