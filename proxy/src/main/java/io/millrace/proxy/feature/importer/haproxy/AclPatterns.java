@@ -187,6 +187,17 @@ record AclPatterns(String method, boolean ignoreCase, List<String> values) {
         return split(criterion(Subject.QUERY, name));
     }
 
+    Condition onTarget() {
+        return split(criterion(Subject.RAW, "target"));
+    }
+
+    /** Without a question mark HAProxy has no sample, whereas a route sees an empty query. */
+    Condition onWholeQuery() {
+        Condition found = new AclPatterns("sub", false, List.of("?")).onTarget();
+        Criterion test = criterion(Subject.RAW, "query");
+        return method.equals("found") ? found : test.accepts("") ? found.and(split(test)) : split(test);
+    }
+
     private Criterion criterion(Subject subject, String name) {
         Comparison comparison = switch (method) {
             case "str" -> Comparison.EQUALS;

@@ -127,7 +127,7 @@ final class AclTranslator {
                 return Condition.TRUE;
             }
         }
-        if (rule.isOnResponse() && sample.fetch().matches("path|url.*|base|f?hdr.*|cook.*")) {
+        if (rule.isOnResponse() && sample.fetch().matches("pathq?|query|url.*|base|f?hdr.*|cook.*")) {
             throw new Untranslatable("it tests a header or the URL in a response; put the edit on the route instead");
         }
         return test(sample, patterns, state);
@@ -161,7 +161,9 @@ final class AclTranslator {
             } else if (converter.equals("not") && patterns.values().isEmpty()) {
                 inverted = !inverted;
             } else if (converter.equals("url_dec") && (!permits() || !negated)) {
-                approximate(restricts(), "percent-escapes are not decoded for the comparison");
+                approximate(
+                        restricts() || (permits() && fetch.matches("url|pathq|query")),
+                        "percent-escapes are not decoded for the comparison");
             } else {
                 throw SampleExpression.unknownConverter(converter);
             }
@@ -266,14 +268,8 @@ final class AclTranslator {
                 });
             }
             case "path" -> path(patterns, state);
-            case "url", "pathq", "capture.req.uri" -> {
-                if (patterns.values().stream().anyMatch(value -> value.matches(".*(://|=|\\\\\\?).*|[^(\\[]*\\?.*"))) {
-                    throw new Untranslatable("it compares the query or the scheme; use match.path and match.query");
-                } else if (!patterns.method().equals("beg")) {
-                    approximate(restricts() || permits(), "only the path is compared, without the query");
-                }
-                yield path(patterns, fetch.startsWith("capture") ? new RuleState() : state);
-            }
+            case "url", "pathq", "capture.req.uri" -> target(fetch, patterns, state);
+            case "query" -> patterns.onWholeQuery();
             case "base" -> base(patterns, state);
             // No header has a colon in its name.
             case "hdr", "fhdr" ->
@@ -328,6 +324,25 @@ final class AclTranslator {
                 Condition.of(AccessPolicies.authenticated(model.section("userlist", argument), patterns.values()));
             default -> AccessPolicies.overRate(fetch, argument, patterns, state, rule, model);
         };
+    }
+
+    /** A test of the start of the path stays one, because path keys also guard a path's other spellings. */
+    private Condition target(String fetch, AclPatterns patterns, RuleState state) {
+        boolean isPrefix = patterns.method().equals("beg");
+        boolean hasScheme =
+                !fetch.equals("pathq") && patterns.values().stream().anyMatch(value -> value.contains("://"));
+        boolean hasQuery = patterns.values().stream().anyMatch(value -> value.matches(".*(=|\\\\\\?).*|[^(\\[]*\\?.*"));
+        if (state.rewrite == null && !fetch.startsWith("capture") && !hasScheme && (hasQuery || !isPrefix)) {
+            if (fetch.equals("url")) {
+                approximate(false, "the path and query are compared, without the scheme and host that HTTP/2 adds");
+            }
+            return patterns.onTarget();
+        } else if (hasScheme || hasQuery) {
+            throw new Untranslatable("it compares the query or the scheme; use match.path and match.raw");
+        } else if (!isPrefix) {
+            approximate(restricts() || permits(), "only the path is compared, without the query");
+        }
+        return path(patterns, fetch.startsWith("capture") ? new RuleState() : state);
     }
 
     /** An expression for the decimal numbers that are longer than this one, or have a higher digit first. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One test of a request that a route can make, or its negation. It holds if any of its values does.
  *
- * @param name of the header or query parameter; otherwise empty
+ * @param name of the header, query parameter or part of {@code raw}; otherwise empty
  */
 @NullMarked
 record Criterion(
@@ -28,6 +28,8 @@ record Criterion(
         /** Each comma-separated item of a header. */
         HEADER_ITEM,
         QUERY,
+        /** The whole target or query, as it was sent. */
+        RAW,
         SOURCE,
         AUTHENTICATED,
         OVER_RATE,

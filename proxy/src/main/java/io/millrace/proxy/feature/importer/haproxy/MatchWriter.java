@@ -85,6 +85,7 @@ final class MatchWriter {
             case SOURCE -> match.put("source", values);
             case HEADER, HEADER_ITEM -> match.child("headers").put(criterion.name(), valueMatch(criterion));
             case QUERY -> match.child("query").put(criterion.name(), valueMatch(criterion));
+            case RAW -> match.child("raw").put(criterion.name(), valueMatch(criterion));
             case PATH -> {
                 if (comparison == Comparison.EQUALS) {
                     match.put(

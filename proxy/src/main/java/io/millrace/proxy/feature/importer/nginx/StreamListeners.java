@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.nginx;
 import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
+import io.millrace.proxy.feature.importer.core.UniqueNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -71,12 +72,27 @@ final class StreamListeners {
             rules.denyIpv4();
         }
         listener.put("access", rules.toAccess());
-        ZoneLimit.enforced(server, "limit_conn")
-                .forEach(limit -> out.refusedGuard(
-                        limit,
-                        "a layer-4 listener has no limit for each client; set its max-connections, or use a firewall"));
+        ZoneLimit.enforced(server, "limit_conn").forEach(limit -> limitConnections(socket, limit, listener));
         HttpListeners.accessLog(out, socket, listener, "json");
         listener.putAll(keys);
+    }
+
+    private void limitConnections(ListenSocket socket, Directive limit, Mapping listener) {
+        Directive zone = ZoneLimit.zoneOf(socket.servers().get(0), limit);
+        if (zone == null
+                || !zone.arg(0).matches("\\$" + ZoneLimit.CLIENT)
+                || socket.has("udp")
+                || socket.port().isEmpty()
+                || listener.has("connection-limit")) {
+            out.refusedGuard(
+                    limit,
+                    "a listener has one connection-limit, for TCP and by client address; set max-connections or udp.max-flows-per-source");
+            return;
+        }
+        listener.child("connection-limit")
+                .put("max", context.values().number(limit, limit.arg(1), 1, 65_535))
+                .put("group", new UniqueNames().take(limit.arg(0)));
+        out.differs(limit, "the IPv6 addresses of one /64 count as one client");
     }
 
     private Mapping pool(ListenSocket socket, Directive pass, String target) {

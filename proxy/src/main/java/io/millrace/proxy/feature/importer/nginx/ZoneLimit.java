@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record ZoneLimit(Directive zone, String partition, Mapping policy, long allowance) {
 
-    private static final String CLIENT = "(?:binary_)?remote_addr";
+    static final String CLIENT = "(?:binary_)?remote_addr";
 
     /** The keys of the zones that a flow counts in. */
     static List<String> arguments(RequestFlow flow) {
@@ -58,7 +58,7 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
         return scope.value(name + "_dry_run", "").equalsIgnoreCase("on") ? List.of() : scope.all(name);
     }
 
-    private static @Nullable Directive zoneOf(NginxScope scope, Directive limit) {
+    static @Nullable Directive zoneOf(NginxScope scope, Directive limit) {
         String name = NginxValues.option(limit, "zone", limit.arg(0));
         return scope.all(limit.name() + "_zone").stream()
                 .filter(zone -> NginxValues.option(zone, "zone", "").startsWith(name + ":"))

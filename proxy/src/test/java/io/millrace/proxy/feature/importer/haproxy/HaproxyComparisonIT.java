@@ -420,6 +420,38 @@ class HaproxyComparisonIT {
 
     @Test
     @Tag("import")
+    void theWholeQueryAndTargetAreTestedAsSent(@TempDir Path directory) throws Exception {
+        List<String> tests = List.of(
+                "{ query -m found }",
+                "!{ query -m found }",
+                "{ query -m len 0 }",
+                "!{ query -m reg ^[a-z]*$ }",
+                "{ query -i -m sub a=b }",
+                "{ query x }",
+                "{ query -m beg x } { query -m end .php }",
+                "{ query,lower -m sub %3c }",
+                "{ url_sub x }",
+                "{ url_end .php }",
+                "{ url_beg /a?x }",
+                "!{ url /a }",
+                "{ url_dir a }",
+                "{ url_len gt 6 }",
+                "{ pathq -m reg [?&]A= }",
+                "{ url_sub php } !{ query -m len lt 2 }");
+        StringBuilder rules = new StringBuilder();
+        List<SampleRequest> requests = new ArrayList<>();
+        for (int i = 0; i < tests.size(); i++) {
+            rules.append("http-request deny if { hdr(host) h" + i + " } " + tests.get(i) + "\n");
+            for (String target :
+                    List.of("/a", "/a?", "/a?x", "/a?%78", "/b?A=B", "/a.php", "/a.php?1", "/?x=%3C.php")) {
+                requests.add(get(target).withHost("h" + i));
+            }
+        }
+        compare(directory, FRONTEND + rules + "default_backend a\n" + BACKENDS, requests);
+    }
+
+    @Test
+    @Tag("import")
     void randomRulesBehaveAlike(@TempDir Path directory) throws Exception {
         for (int seed = 0; seed < Integer.getInteger("millrace.test.seeds", 2); seed++) {
             RandomRules random = new RandomRules(seed);

@@ -104,7 +104,7 @@ final class HaproxyGuardsTest {
             @USE|@STORE if { status 200 } ; cache-store
             @USE|http-response set-header Cache-Control private|@STORE ; earlier edits
             @USE|http-response add-header Vary X-User|@STORE ; earlier edits
-            @USE unless { url_sub token }|@STORE ; without the query
+            @USE unless { capture.req.uri -m sub token }|@STORE ; without the query
             @USE unless { urlp(sid) -m found }|@STORE ; are decoded
             http-request set-header Host %[hdr(x-tenant)]|@USE|@STORE ; edit of Host
             cache c|new-setting on ; new-setting
@@ -116,7 +116,7 @@ final class HaproxyGuardsTest {
             @TABLE|@TRACK src|http-request deny if { sc_http_req_rate(0,other) gt 5 } ; no plain limit
             @TABLE|@TRACK hdr_ip(x-forwarded-for,-1)|@LIMIT ; no plain limit
             @TABLE|http-request set-header X-K %[src]|@TRACK hdr(x-k)|@LIMIT ; no plain limit
-            @TABLE|@TRACK src if { url_sub login }|@LIMIT ; without the query
+            @TABLE|@TRACK src if { capture.req.uri -m sub login }|@LIMIT ; without the query
             @CONN|@COUNT|http-request deny if { sc0_conn_cur ge 3 } { path /a } ; one connection-limit
             @CONN|@COUNT|@REJECT { sc0_conn_cur gt 9 }|@REJECT { sc0_conn_cur gt 3 } ; one connection-limit
             @CONN|@COUNT|@REJECT { sc0_conn_cur gt 3 } !{ src 10.0.0.8 }|@REJECT { sc0_conn_cur gt 3 } ; one connection-limit
@@ -130,6 +130,9 @@ final class HaproxyGuardsTest {
             @SPARE|http-request deny if { path /a } ; live servers
             @SPARE|frontend other|bind :81|default_backend p ; live servers
             http-response set-header A 1 unless { res.hdr(b) -m found } ; res.hdr
+            http-request set-path /a%[path]|http-request deny if { url_sub x } ; without the query
+            http-request deny if { url_beg http:// } ; the scheme
+            http-request allow if { query,url_dec -m reg ^[^<]*$ }|http-request deny ; not decoded
             rate-limit sessions 10 ; each client alone
             global|maxsslconn 10 ; maxsslconn
             global|harden.reject-privileged-ports.tcp on ; harden
@@ -142,7 +145,7 @@ final class HaproxyGuardsTest {
             http-request deny unless { urlp_reg(id) ^[^%]*$ } ; are decoded
             http-request deny if { cook_sub() bad } ; any cookie
             http-request deny if { nbsrv(other) eq 0 } ; live servers
-            http-request redirect location /login if { url_sub admin } ; without the query
+            http-request redirect location /login if { capture.req.uri -m sub admin } ; without the query
             bind :81 accept-proxy|http-request deny if { dst_port 8443 } ; PROXY header
             http-request set-header X-Real-IP %[hdr(x-forwarded-for)] ; forge
             http-request del-header Upgrade ; WebSockets

@@ -52,6 +52,9 @@ class NginxGuardsTest {
             proxy_limit_rate | location / { proxy_cache c; proxy_limit_rate 9k; APP }
             map | map $request_method:$http_key $k { POST:k 0; default 1; } location / { if ($k) { return 403; } APP }
             if | location / { if ($http_key ~ ^(?!k$)) { return 403; } APP }
+            limit_conn | stream { limit_conn_zone $binary_remote_addr zone=s:1m; server { listen 25 udp; limit_conn s 1; proxy_pass a:25; } }
+            limit_conn | stream { limit_conn_zone $server_port zone=s:1m; server { listen 25; limit_conn s 1; proxy_pass a:25; } }
+            listen | stream { limit_conn_zone $binary_remote_addr zone=s:1m; limit_conn s 1; server { listen 25 proxy_protocol; proxy_pass a:25; } }
             proxy_download_rate | stream { server { listen 25; proxy_download_rate 9k; proxy_pass a:25; } }
             upstream | upstream a { server a:1 max_conns=1; } location / { APP } location /g { grpc_pass a; }
             client_max_body_size | location / { client_max_body_size ${SIZE}; APP }
@@ -135,6 +138,7 @@ class NginxGuardsTest {
             request-body: 5s | client_body_timeout 5; listen 80;
             max-streams: 8 | HTTPS http2_max_concurrent_streams 8;
             rotation: 5m | HTTPS ssl_session_timeout 10m; ssl_ciphers HIGH:!aNULL:!MD5; ssl_ecdh_curve X25519:secp384r1;
+            connection-limit: {max: 2, group: s} | stream { limit_conn_zone $binary_remote_addr zone=s:1m; limit_conn s 2; server { listen 25; proxy_pass a:25; } }
             handshake-timeout: 2s | stream { server { HTTPS ssl_handshake_timeout 2s; proxy_pass a:1; } }
             profile: modern | location / { proxy_pass https://a; proxy_ssl_protocols TLSv1.3; }
             access: {allow: ['0:0:0:0:0:0:0:1']} | stream { server { listen [::]:25; allow 10.0.0.1; allow ::1; deny all; proxy_pass a:25; } }
