@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.proxy.config.AccessConfig;
+import io.millrace.proxy.config.ConnectionLimitConfig;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.OverloadConfig;
 import io.millrace.proxy.config.PoolConfig;
@@ -21,6 +22,7 @@ import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
 import io.millrace.proxy.traffic.http.ForwardedProto;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RealClient;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.RouteRequest;
@@ -81,6 +83,11 @@ final class RouteExplanation {
         if (listener.access() != null) {
             line("policy", "listener " + listener.access().describe() + verdict(listener.access(), peer));
         }
+        ConnectionLimitConfig limit = listener.connectionLimit();
+        if (limit != null) {
+            boolean exempt = peer != null && new Networks(limit.except(), List.of(), false).contains(peer);
+            line("policy", "listener " + limit.describe() + (exempt ? " -> exempt" : ""));
+        }
         System.arraycopy(request, 0, head.room(request.length), 0, request.length);
         head.fed(request.length);
         if (head.advance() != Progress.COMPLETE) {
@@ -133,7 +140,7 @@ final class RouteExplanation {
                 return scheme == Scheme.HTTPS;
             }
         }.set(head);
-        RouteTable<RouteConfig> table = RouteTables.of(listener, route -> route);
+        RouteTable<RouteConfig> table = RouteTables.of(listener, FilePresence.BLOCKING, route -> route);
         if (table.isUndecodable(request)) {
             line("action", "respond 400, because the decoded path has NUL or climbs above the root");
             return;

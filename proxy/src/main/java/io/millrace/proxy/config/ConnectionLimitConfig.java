@@ -3,6 +3,7 @@ package io.millrace.proxy.config;
 import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.config.value.Rate;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,4 +16,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record ConnectionLimitConfig(
-        @Nullable Integer max, @Nullable Rate rate, String group, List<Cidr> except) {}
+        @Nullable Integer max, @Nullable Rate rate, String group, List<Cidr> except) {
+
+    public String describe() {
+        StringJoiner text = new StringJoiner(", ", "connection-limit: ", "");
+        if (max != null) {
+            text.add(max + " open");
+        }
+        if (rate != null) {
+            long millis = rate.period().toMillis();
+            text.add(rate.count() + " new in " + (millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms"));
+        }
+        return text.add("for each client of " + group).toString();
+    }
+}

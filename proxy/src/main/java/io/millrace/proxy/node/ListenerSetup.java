@@ -74,6 +74,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
         return byName
                 ? new ServerNames(RouteTables.of(
                         listener,
+                        told.files(),
                         route -> route(
                                 route.label(), route.pool(), told.tallies().of(listener, route.label()))))
                 : null;
@@ -84,7 +85,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
         ListenerLimits limits = listener.limits();
         PlanCompiler plans = new PlanCompiler(config, listener, pools, told);
         return new HttpSettings(
-                RouteTables.of(listener, plans::compile),
+                RouteTables.of(listener, told.files(), plans::compile),
                 plans.unrouted(),
                 RouteTables.headRules(listener),
                 new ForwardedPolicy(listener.forwarded()),

@@ -40,6 +40,7 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.listener.Admission;
+import io.millrace.proxy.traffic.policy.FileWatch;
 import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.table.SessionTable;
@@ -74,6 +75,7 @@ public final class Node {
     private final int freeDescriptors;
     private final MemoryLimits memoryLimits = MemoryLimits.ofThisProcess();
     private final TableRegistry meters = new TableRegistry();
+    private final FileWatch files = new FileWatch();
     private final NodeHealth health;
     private final HostNames hostNames;
     private final NodeDecisions decisions;
@@ -147,7 +149,7 @@ public final class Node {
                 config,
                 Pools.none(count, Seeds.next()),
                 TlsSetup.NONE,
-                new Told(Map.of(), RouteTallies.NONE, List.of()),
+                new Told(Map.of(), RouteTallies.NONE, List.of(), files),
                 Map.of());
         inForce = new InForce(config, List.of(), List.of());
     }
@@ -288,7 +290,7 @@ public final class Node {
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
-        Told told = new Told(accessLogs, before.told().tallies().next(next), features.all());
+        Told told = new Told(accessLogs, before.told().tallies().next(next), features.all(), files);
         snapshot = Snapshot.of(next, nextPools, material.tls(), told);
         decisions.onConfig(next);
         change.commit();
@@ -616,6 +618,7 @@ public final class Node {
         decisions.close();
         health.close();
         workers.close();
+        files.close();
         sessions.close();
         if (cluster != null) {
             cluster.close();

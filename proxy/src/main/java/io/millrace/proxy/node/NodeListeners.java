@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;

@@ -14,6 +14,7 @@ import io.millrace.proxy.config.spec.PolicySpec;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.traffic.policy.AltSvc;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Hsts;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
@@ -44,6 +45,7 @@ final class PlanCompiler {
     private final Pools pools;
     private final RouteTallies tallies;
     private final List<FeaturePart> parts;
+    private final FilePresence files;
     private final List<RequestFilter> firstFilters;
     private final List<ResponseFilter> firstResponseFilters;
     private final PolicyContext listenerContext;
@@ -54,6 +56,7 @@ final class PlanCompiler {
         this.pools = pools;
         this.tallies = told.tallies();
         this.parts = told.parts();
+        this.files = told.files();
         this.firstFilters = parts.stream()
                 .map(part -> part.firstFilter(config))
                 .filter(Objects::nonNull)
@@ -67,7 +70,7 @@ final class PlanCompiler {
     }
 
     private PolicyContext context(@Nullable RouteConfig route, PolicyScope scope) {
-        return new PolicyContext(listener.name(), listener.policies(), route, scope, pools::named, parts);
+        return new PolicyContext(listener.name(), listener.policies(), route, scope, pools::named, parts, files);
     }
 
     private <C extends PolicyConfig> void share(PolicyType<?, C> type) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RequestConditions;
 import io.millrace.proxy.traffic.policy.TargetConditions;
 import io.millrace.proxy.traffic.route.PathView;
@@ -31,13 +32,14 @@ public final class RouteTables {
     private RouteTables() {}
 
     /** {@code compile} is called once for each route, however many hosts and paths it has. */
-    public static <T> RouteTable<T> of(ListenerConfig listener, Function<RouteConfig, T> compile) {
-        return of(listener, compile, route -> RequestConditions.of(route.match(), listener.routeOrder()));
+    public static <T> RouteTable<T> of(ListenerConfig listener, FilePresence files, Function<RouteConfig, T> compile) {
+        return of(listener, files, compile, route -> RequestConditions.of(route.match(), listener.routeOrder(), files));
     }
 
     /** The same with other conditions; {@code conditions} returns null for a route that has none. */
     public static <T> RouteTable<T> of(
             ListenerConfig listener,
+            FilePresence files,
             Function<RouteConfig, T> compile,
             Function<RouteConfig, @Nullable Predicate<RouteRequest>> conditions) {
         boolean fileOrder = listener.routeOrder() == RouteOrder.FILE;
@@ -50,7 +52,7 @@ public final class RouteTables {
             T target = compile.apply(route);
             Predicate<RouteRequest> condition = conditions.apply(route);
             boolean guarded = route.isProtected(listener.policies());
-            Predicate<RouteRequest> aliases = aliasCondition(match, guarded, listener.routeOrder());
+            Predicate<RouteRequest> aliases = aliasCondition(match, guarded, listener.routeOrder(), files);
             Set<Object> checks = route.checks(listener.policies());
             Set<Object> pageChecks = route.pageChecks();
             int rank = fileOrder ? position : anyScheme && match.scheme() == null ? 1 : 0;
@@ -79,7 +81,7 @@ public final class RouteTables {
     }
 
     private static @Nullable Predicate<RouteRequest> aliasCondition(
-            MatchConfig match, boolean guarded, RouteOrder order) {
+            MatchConfig match, boolean guarded, RouteOrder order, FilePresence files) {
         if (guarded && order != RouteOrder.FILE) {
             // The table has its paths, and finds their aliases itself.
             return null;
@@ -88,7 +90,7 @@ public final class RouteTables {
                 ? TargetConditions.withAliases(match)
                 : match.withNot(
                         match.not().stream().map(TargetConditions::withAliases).toList());
-        return withAliases.equals(match) ? null : RequestConditions.of(withAliases, order);
+        return withAliases.equals(match) ? null : RequestConditions.of(withAliases, order, files);
     }
 
     /** The limits under which the listener parses a request before it is routed. */

@@ -122,6 +122,16 @@ final class ExplainRequestTest {
     }
 
     @Test
+    void showsTheConnectionLimitAndWhoIsExempt() throws IOException {
+        text = FILE.replace(
+                "max-body: 1MiB", "connection-limit: { max: 2, rate: 5/m, group: g, except: [ 10.0.0.1 ] }");
+        explain("http://a/", "--listener", "web", "--client", "10.0.0.2");
+        assertThat(output.toString()).contains("connection-limit: 2 open, 5 new in 60s, for each client of group g\n");
+        explain("http://a/", "--listener", "web", "--client", "10.0.0.1");
+        assertThat(output.toString()).contains("group g -> exempt");
+    }
+
+    @Test
     void leavesOutAPolicyOfTheListenerThatTheRouteSetsToOff() throws IOException {
         assertThat(explain("http://a/health")).isZero();
 

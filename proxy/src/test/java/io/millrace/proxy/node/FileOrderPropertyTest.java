@@ -8,6 +8,7 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.testing.RequestHeads;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
@@ -130,7 +131,7 @@ final class FileOrderPropertyTest {
 
     private static RouteTable<Integer> table(ConfigReader.Valid valid) {
         ListenerConfig listener = valid.config().listeners().get(0);
-        return RouteTables.of(listener, listener.routes()::indexOf);
+        return RouteTables.of(listener, FilePresence.BLOCKING, listener.routes()::indexOf);
     }
 
     private static RouteRequest request(Sent sent, String target) {

@@ -45,7 +45,7 @@ final class ConnectionLimitSpec {
         if (limit == null) {
             return null;
         }
-        String group = limit.says(GROUP) ? limit.of(GROUP) : "listener " + listener.of(ListenerSpec.NAME);
+        String group = limit.says(GROUP) ? "group " + limit.of(GROUP) : "listener " + listener.of(ListenerSpec.NAME);
         return new ConnectionLimitConfig(
                 limit.of(MAX),
                 limit.of(RATE),

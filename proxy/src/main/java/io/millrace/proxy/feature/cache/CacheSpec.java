@@ -123,7 +123,7 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
         String id = RouteIds.of(
                 context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()), config);
         RouteCache cache =
-                new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope());
+                new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope(), context.files());
         plan.intercept(cache);
         plan.filterResponses(cache);
     }

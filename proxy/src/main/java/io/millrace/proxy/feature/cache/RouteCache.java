@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.cache;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.http.Interception;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.Interceptor;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
@@ -52,11 +53,11 @@ final class RouteCache implements Interceptor, ResponseFilter {
     private final @Nullable Predicate<Request> bypassed;
     private final Map<CacheOutcome, PolicyCounter> counters = new EnumMap<>(CacheOutcome.class);
 
-    RouteCache(String id, CacheConfig config, CacheStore store, PolicyScope scope) {
+    RouteCache(String id, CacheConfig config, CacheStore store, PolicyScope scope, FilePresence files) {
         this.id = id;
         this.config = config;
         this.store = store;
-        this.bypassed = config.bypass().isEmpty() ? null : RequestConditions.anyOf(config.bypass());
+        this.bypassed = config.bypass().isEmpty() ? null : RequestConditions.anyOf(config.bypass(), files);
         Stream.of(CacheOutcome.values())
                 .forEach(outcome -> counters.put(outcome, scope.counter("cache", outcome.label())));
     }

@@ -14,6 +14,7 @@ import io.millrace.proxy.control.report.PreviewReport.RouteShift;
 import io.millrace.proxy.control.report.PreviewReport.ShiftKind;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RequestConditions;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
@@ -139,12 +140,13 @@ final class RouteForecast {
 
         SampleRouter(ListenerConfig listener) {
             this.listener = listener;
-            this.table = RouteTables.of(listener, route -> route, this::condition);
+            this.table = RouteTables.of(listener, FilePresence.BLOCKING, route -> route, this::condition);
         }
 
         private @Nullable Predicate<RouteRequest> condition(RouteConfig route) {
             MatchConfig match = route.match();
-            Predicate<RouteRequest> known = RequestConditions.of(match.ofRequestLine(), listener.routeOrder());
+            Predicate<RouteRequest> known =
+                    RequestConditions.of(match.ofRequestLine(), listener.routeOrder(), FilePresence.BLOCKING);
             if (!match.needsMoreThanRequestLine()) {
                 return known;
             }

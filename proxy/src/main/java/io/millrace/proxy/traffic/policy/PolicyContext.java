@@ -26,7 +26,8 @@ public record PolicyContext(
         @Nullable RouteConfig route,
         PolicyScope scope,
         Function<String, Pool> pools,
-        List<?> parts) {
+        List<?> parts,
+        FilePresence files) {
 
     /** The part of the feature that the policy belongs to. It has prepared the same configuration. */
     public <T> T part(Class<T> type) {

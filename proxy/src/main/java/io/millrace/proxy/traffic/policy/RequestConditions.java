@@ -17,6 +17,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.TargetForm;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -33,18 +34,18 @@ public final class RequestConditions {
     private RequestConditions() {}
 
     /** Null if the match has no conditions. In file order they include its path. */
-    public static @Nullable Predicate<RouteRequest> of(MatchConfig match, RouteOrder order) {
+    public static @Nullable Predicate<RouteRequest> of(MatchConfig match, RouteOrder order, FilePresence files) {
         List<Predicate<RouteRequest>> all =
                 new ArrayList<>(order == RouteOrder.FILE ? TargetConditions.of(match) : List.of());
-        addOthers(match, all);
-        match.not().forEach(excluded -> all.add(whole(excluded).negate()));
+        addOthers(match, files, all);
+        match.not().forEach(excluded -> all.add(whole(excluded, files).negate()));
         return all.isEmpty() ? null : allOf(all);
     }
 
     /** Whether a request meets any of these matches, which have no {@code not}. An ambiguous path does. */
-    public static Predicate<Request> anyOf(List<MatchConfig> matches) {
+    public static Predicate<Request> anyOf(List<MatchConfig> matches, FilePresence files) {
         List<Predicate<RouteRequest>> tests =
-                matches.stream().map(RequestConditions::whole).toList();
+                matches.stream().map(match -> whole(match, files)).toList();
         return request -> {
             RouteRequest routed = request.owner().routeRequest();
             for (int i = 0; i < tests.size(); i++) {
@@ -70,16 +71,16 @@ public final class RequestConditions {
     }
 
     /** All conditions of a match, those on the host and path included. */
-    private static Predicate<RouteRequest> whole(MatchConfig match) {
+    private static Predicate<RouteRequest> whole(MatchConfig match, FilePresence files) {
         List<Predicate<RouteRequest>> all = new ArrayList<>(TargetConditions.of(match));
         if (!match.hosts().isEmpty()) {
             all.add(0, RouteTable.hostIn(match.hosts()));
         }
-        addOthers(match, all);
+        addOthers(match, files, all);
         return allOf(all);
     }
 
-    private static void addOthers(MatchConfig match, List<Predicate<RouteRequest>> all) {
+    private static void addOthers(MatchConfig match, FilePresence files, List<Predicate<RouteRequest>> all) {
         if (!match.methods().isEmpty()) {
             // Some backends read "post" as POST.
             Texts methods = new Texts(match.methods(), TextPart.WHOLE, true);
@@ -102,7 +103,7 @@ public final class RequestConditions {
         match.query().forEach(parameter -> all.add(parameter(parameter)));
         match.raw().forEach(part -> all.add(raw(part)));
         if (match.file() != null) {
-            FilePresence file = FilePresence.of(match.file());
+            BooleanSupplier file = files.of(match.file());
             all.add(0, request -> request.decideOnce(file));
         }
     }

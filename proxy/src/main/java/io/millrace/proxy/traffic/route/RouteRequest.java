@@ -64,7 +64,7 @@ public class RouteRequest {
     /** The first result of a changing condition, so that a request cannot miss both a route and its opposite. */
     public final boolean decideOnce(BooleanSupplier condition) {
         if (decided == null) {
-            decided = new HashMap<>(2);
+            decided = head == null ? new HashMap<>(2) : head.decided();
         }
         return decided.computeIfAbsent(condition, BooleanSupplier::getAsBoolean);
     }

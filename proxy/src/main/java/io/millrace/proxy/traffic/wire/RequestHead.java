@@ -1,6 +1,9 @@
 package io.millrace.proxy.traffic.wire;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The head of one HTTP/1.1 or HTTP/1.0 request.
@@ -35,6 +38,7 @@ public final class RequestHead extends Head {
     private int hostStart;
     private int hostEnd;
     private int authorityEnd;
+    private Map<BooleanSupplier, Boolean> decided;
     private boolean expectContinue;
     private boolean upgradeRequested;
     private boolean pathNeverIndexed;
@@ -58,6 +62,14 @@ public final class RequestHead extends Head {
         return copy;
     }
 
+    /** The results of route conditions that change over time. A later lookup must find the same route. */
+    public Map<BooleanSupplier, Boolean> decided() {
+        if (decided == null) {
+            decided = new HashMap<>(2);
+        }
+        return decided;
+    }
+
     /** Makes this head equal to a COMPLETE one, with its edits. */
     public void copyRequest(RequestHead other) {
         copyFrom(other);
@@ -74,6 +86,7 @@ public final class RequestHead extends Head {
         upgradeRequested = other.upgradeRequested;
         pathNeverIndexed = other.pathNeverIndexed;
         suppressed = other.suppressed;
+        decided = other.decided;
         rewrittenHost = other.rewrittenHost;
         if (other.rewrittenEnd != 0) {
             rewriteTarget(other.rewritten, other.rewrittenPathEnd, other.rewrittenEnd);
@@ -286,6 +299,7 @@ public final class RequestHead extends Head {
 
     @Override
     void resetStartLine() {
+        decided = null;
         linePart = LinePart.START;
         methodStart = 0;
         methodEnd = 0;

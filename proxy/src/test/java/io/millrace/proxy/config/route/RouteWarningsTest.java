@@ -8,6 +8,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Samples;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.testing.RequestHeads;
+import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ final class RouteWarningsTest {
                 continue;
             }
             ListenerConfig listener = valid.config().listeners().get(0);
-            RouteTable<Integer> table = RouteTables.of(listener, listener.routes()::indexOf);
+            RouteTable<Integer> table = RouteTables.of(listener, FilePresence.BLOCKING, listener.routes()::indexOf);
             for (ConfigProblem warning : valid.warnings()) {
                 Matcher bypass = BYPASS.matcher(warning.message());
                 if (bypass.find()) {
